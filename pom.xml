@@ -63,11 +63,10 @@
       <dependency><groupId>io.trireme</groupId><artifactId>deploy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>chaos-tests</artifactId><version>${project.version}</version></dependency>
 
-      <!-- Ratis: the replicated log under the store. It shades its own gRPC, protobuf and Netty. -->
+      <!-- Ratis: the replicated log under the store. It shades its own protobuf and Netty. Not its gRPC: decision 0025. -->
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-common</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>
-      <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-api</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>1.1.0</version></dependency>
       <!-- RocksDB: the store's state on disk; its checkpoints are the store's snapshots. -->

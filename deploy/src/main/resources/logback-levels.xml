@@ -1,14 +1,8 @@
 <!-- Ratis tells each step of each member at INFO; what an operator needs of it Trireme logs itself.
-     Some of its warnings are of no use to an operator: streams that end because a peer stops
-     or does not answer (the grpc classes: several lines a second, for which the leader's
-     i.t.s.r.Followers says once that a peer does not answer and once that it is back), and pauses of a third of a second, usual while a JVM warms up. -->
+     Some of its warnings are of no use to an operator: pauses of a third of a second, usual while a JVM warms up. -->
 <included>
   <logger name="io.trireme" level="${trireme.log.level:-INFO}"/>
   <logger name="org.apache.ratis" level="WARN"/>
-  <logger name="org.apache.ratis.grpc.GrpcUtil" level="ERROR"/>
-  <logger name="org.apache.ratis.grpc.server.GrpcClientProtocolService" level="ERROR"/>
-  <logger name="org.apache.ratis.grpc.server.GrpcServerProtocolService" level="ERROR"/>
-  <logger name="org.apache.ratis.grpc.server.GrpcLogAppender" level="ERROR"/>
   <logger name="org.apache.ratis.server.impl.FollowerState" level="ERROR"/>
   <logger name="org.apache.ratis.util.JvmPauseMonitor" level="ERROR"/>
   <logger name="org.apache.ratis.thirdparty" level="WARN"/>

@@ -94,30 +94,29 @@ final class Participation implements AutoCloseable {
             return true;
         }
         long told = System.nanoTime();
-        try (Admission admission = asked.get()) {
-            do {
-                switch (admission.ask()) {
-                    case ADMITTED -> {
-                        member.join();
-                        return true;
-                    }
-                    case LOST -> {
-                        onFault.accept(refused("its data are lost: it took part before"));
-                        return false;
-                    }
-                    case REMOVED -> {
-                        onFault.accept(refused("the cluster goes on without it"));
-                        return false;
-                    }
-                    case UNKNOWN -> {
-                        if (System.nanoTime() - told > TOLD_NANOS) {
-                            told = System.nanoTime();
-                            tell(admission);
-                        }
+        Admission admission = asked.get();
+        do {
+            switch (admission.ask()) {
+                case ADMITTED -> {
+                    member.join();
+                    return true;
+                }
+                case LOST -> {
+                    onFault.accept(refused("its data are lost: it took part before"));
+                    return false;
+                }
+                case REMOVED -> {
+                    onFault.accept(refused("the cluster goes on without it"));
+                    return false;
+                }
+                case UNKNOWN -> {
+                    if (System.nanoTime() - told > TOLD_NANOS) {
+                        told = System.nanoTime();
+                        tell(admission);
                     }
                 }
-            } while (!closed.await(ROUND_MILLIS, TimeUnit.MILLISECONDS));
-        }
+            }
+        } while (!closed.await(ROUND_MILLIS, TimeUnit.MILLISECONDS));
         return false;
     }
 

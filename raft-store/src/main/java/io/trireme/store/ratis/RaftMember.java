@@ -17,33 +17,20 @@ import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.leader.DivisionChannel;
 import io.trireme.store.ratis.leader.DivisionStandings;
 import io.trireme.store.ratis.leader.Followers;
-import io.trireme.store.ratis.leader.GroupCommit;
 import io.trireme.store.ratis.leader.LeaderChannel;
-import io.trireme.store.ratis.leader.LeaderLoss;
-import io.trireme.store.ratis.leader.LeaderSignal;
 import io.trireme.store.ratis.leader.OwnDivision;
-import io.trireme.store.ratis.leader.StandingAnswers;
 import io.trireme.store.ratis.leader.Standings;
 import io.trireme.store.ratis.membership.Admission;
 import io.trireme.store.ratis.membership.GroupAdmin;
 import io.trireme.store.ratis.membership.GroupStatus;
-import io.trireme.store.ratis.membership.MemberChangeGuard;
 import io.trireme.store.ratis.membership.ReplicatedMembers;
 import io.trireme.store.ratis.metrics.RatisMetrics;
 import io.trireme.store.ratis.metrics.StoreMetrics;
-import io.trireme.store.ratis.rpc.LateConnections;
-import io.trireme.store.ratis.rpc.Movements;
-import io.trireme.store.ratis.rpc.PeerLinks;
 import io.trireme.store.ratis.rpc.RaftSettings;
-import io.trireme.store.ratis.rpc.ServedCalls;
-import io.trireme.store.ratis.rpc.StoreRpcType;
+import io.trireme.store.ratis.rpc.RpcParts;
 import io.trireme.store.ratis.statemachine.StoreStateMachine;
+import io.trireme.store.ratis.transport.PeerClient;
 
-import org.apache.ratis.client.RaftClientRpc;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcFactory;
-import org.apache.ratis.grpc.client.GrpcClientRpc;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -72,8 +59,8 @@ final class RaftMember implements AutoCloseable {
     private final RaftServer server;
     private final RaftGroupId group;
     private final Start start;
-    private final Transport transport;
-    private final RaftClientRpc rpc;
+    private final PeerClient peers;
+    private final GroupAdmin admin;
     private final ClientId client;
     private final LeaderChannel channel;
     private final Standings standings;
@@ -82,43 +69,29 @@ final class RaftMember implements AutoCloseable {
     private final Members members;
     private final Leadership leadership;
 
-    private RaftMember(OwnDivision own, Start start, Transport transport, AutoCloseable metrics) {
+    private RaftMember(OwnDivision own, Start start, RpcParts rpc, AutoCloseable metrics) {
         this.own = own;
         this.server = own.server();
         this.group = own.group();
         this.start = start;
-        this.transport = transport;
         this.metrics = metrics;
         StoreTimeouts timeouts = start.config().timeouts();
         this.status = new GroupStatus(own, timeouts.electionTimeoutMin().toMillis());
         this.client = ClientId.randomId();
-        GrpcClientRpc clientRpc =
-                new GrpcFactory(transport.parameters())
-                        .newRaftClientRpc(client, transport.properties());
-        clientRpc.addRaftPeers(start.group().getPeers());
-        transport.links().add(clientRpc::getProxies);
-        this.rpc = clientRpc;
+        this.peers = rpc.peers();
+        this.admin = new GroupAdmin(server, group, rpc.changes(), rpc.peers(), timeouts.attempt());
         this.channel =
                 new DivisionChannel(
                         own,
-                        transport.commits(),
-                        rpc,
+                        rpc.commits(),
+                        rpc.peers(),
                         client,
-                        transport.movements().signal(),
+                        rpc.signal(),
                         timeouts.attempt().toMillis());
-        this.standings = new DivisionStandings(own, channel, rpc, client);
-        this.members = new ReplicatedMembers(this::admin, channel, status::peers, timeouts);
+        this.standings = new DivisionStandings(own, channel, rpc.peers(), timeouts.attempt());
+        this.members = new ReplicatedMembers(admin, channel, status::peers, timeouts);
         this.leadership = new Leadership(own, status, client);
     }
-
-    /** What this member reaches others with. */
-    private record Transport(
-            Parameters parameters,
-            RaftProperties properties,
-            PeerLinks links,
-            Movements movements,
-            MemberChangeGuard changes,
-            GroupCommit commits) {}
 
     /**
      * What a member begins with.
@@ -146,12 +119,7 @@ final class RaftMember implements AutoCloseable {
             long applied,
             StoreMetrics storeMetrics,
             BiFunction<Followers, Runnable, StoreStateMachine> stateMachine) {
-        var followers = new Followers(config.timeouts().electionTimeoutMin());
-        RaftProperties properties = RaftSettings.properties(config, folder);
-        var signal = new LeaderSignal();
-        var leaderLoss = new LeaderLoss(config, signal);
-        var lateConnections = new LateConnections();
-        Parameters parameters = RaftSettings.parameters(config.tls(), leaderLoss, lateConnections);
+        RpcParts rpc = RpcParts.of(config, storeMetrics);
         AutoCloseable metrics = RatisMetrics.attach(config.self(), storeMetrics);
         RaftServer server = null;
         try {
@@ -167,34 +135,19 @@ final class RaftMember implements AutoCloseable {
                         "the raft log in %s is missing, and this member took part already"
                                 .formatted(files));
             }
-            var links = new PeerLinks(group.getPeers());
-            var changes = new MemberChangeGuard();
-            var commits =
-                    new GroupCommit(
-                            RaftSettings.groupId(config),
-                            ClientId.randomId(),
-                            config.limits(),
-                            config.timeouts().attempt().toMillis());
-            var standings = new StandingAnswers(RaftSettings.groupId(config), followers);
-            StoreRpcType.hook(
-                    parameters,
-                    followers,
-                    links,
-                    new ServedCalls.Desks(commits, standings, changes));
-            var movements = new Movements(config, links, signal);
             server =
                     RaftServer.newBuilder()
                             .setServerId(RaftPeerId.valueOf(config.self()))
                             .setGroup(start.waits() ? null : group)
-                            .setProperties(properties)
-                            .setParameters(parameters)
+                            .setProperties(RaftSettings.properties(config, folder))
+                            .setParameters(rpc.parameters())
                             .setOption(
                                     known
                                             ? RaftStorage.StartupOption.RECOVER
                                             : RaftStorage.StartupOption.FORMAT)
-                            .setStateMachine(stateMachine.apply(followers, movements::changed))
+                            .setStateMachine(
+                                    stateMachine.apply(rpc.followers(), rpc.signal()::signal))
                             .build();
-            lateConnections.watch(server);
             server.start();
             if (!known && !start.waits()) {
                 start.enrollment().keepTakingPart(folder);
@@ -205,13 +158,8 @@ final class RaftMember implements AutoCloseable {
                         .log("the member waits until `trireme store member add` takes it in");
             }
             var own = new OwnDivision(server, group, !start.waits());
-            leaderLoss.watch(own);
-            movements.watch(own);
-            return new RaftMember(
-                    own,
-                    start,
-                    new Transport(parameters, properties, links, movements, changes, commits),
-                    metrics);
+            rpc.leaderLoss().watch(own);
+            return new RaftMember(own, start, rpc, metrics);
         } catch (IOException | RuntimeException e) {
             Closing.after(e, server);
             Closing.after(e, metrics);
@@ -245,7 +193,7 @@ final class RaftMember implements AutoCloseable {
         return start.waits()
                 ? Optional.of(
                         new Admission(
-                                start.config().self(), start.enrollment(), start.group(), admin()))
+                                start.config().self(), start.enrollment(), start.group(), admin))
                 : Optional.empty();
     }
 
@@ -264,16 +212,11 @@ final class RaftMember implements AutoCloseable {
             }
             start.enrollment().keepTakingPart(start.folder());
             own.joined();
-            transport.movements().changed();
+            channel.signal().signal();
             LOG.atInfo().addKeyValue("member", server.getId()).log("the member takes part");
         } catch (IOException e) {
             throw StartFailure.explain(start.config(), start.folder(), e);
         }
-    }
-
-    private GroupAdmin admin() {
-        return new GroupAdmin(
-                server, group, transport.changes(), transport.parameters(), transport.properties());
     }
 
     Leadership leadership() {
@@ -326,7 +269,7 @@ final class RaftMember implements AutoCloseable {
 
     @Override
     public void close() {
-        Closing.logged(rpc);
+        peers.close();
         Closing.logged(server);
         Closing.logged(metrics);
     }

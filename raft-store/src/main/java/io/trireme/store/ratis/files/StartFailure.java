@@ -11,7 +11,7 @@ import java.net.ServerSocket;
 public final class StartFailure {
     private StartFailure() {}
 
-    /** Ratis ends the whole process when it cannot bind, so this is looked at before. */
+    /** Ratis listens only when it has read its log and may have written; this tells before. */
     public static void requireFree(StoreConfig config) {
         InetSocketAddress address = config.peers().get(config.self());
         try (var socket = new ServerSocket()) {
@@ -22,15 +22,20 @@ public final class StartFailure {
                                     address.getPort())
                             : address);
         } catch (IOException e) {
-            throw new MemberStartException(
-                    "member %s cannot listen on %s:%d: %s"
-                            .formatted(
-                                    config.self(),
-                                    address.getHostString(),
-                                    address.getPort(),
-                                    e.getMessage()),
-                    e);
+            throw cannotListen(config, e);
         }
+    }
+
+    public static MemberStartException cannotListen(StoreConfig config, IOException cause) {
+        InetSocketAddress address = config.peers().get(config.self());
+        return new MemberStartException(
+                "member %s cannot listen on %s:%d: %s"
+                        .formatted(
+                                config.self(),
+                                address.getHostString(),
+                                address.getPort(),
+                                cause.getMessage()),
+                cause);
     }
 
     public static RuntimeException explain(

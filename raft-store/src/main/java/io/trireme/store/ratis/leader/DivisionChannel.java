@@ -1,6 +1,8 @@
 package io.trireme.store.ratis.leader;
 
-import org.apache.ratis.client.RaftClientRpc;
+import io.trireme.store.ratis.transport.Calls;
+import io.trireme.store.ratis.transport.PeerClient;
+
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -12,16 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** By Ratis' own client, or in process if this member leads. */
+/** By a call to the leader, or in process if this member leads. */
 public final class DivisionChannel implements LeaderChannel {
     private static final Logger LOG = LoggerFactory.getLogger(DivisionChannel.class);
 
     private final OwnDivision own;
     private final GroupCommit commits;
-    private final RaftClientRpc rpc;
+    private final PeerClient peers;
     private final ClientId client;
     private final LeaderSignal signal;
     private final long attemptMillis;
@@ -29,13 +32,13 @@ public final class DivisionChannel implements LeaderChannel {
     public DivisionChannel(
             OwnDivision own,
             GroupCommit commits,
-            RaftClientRpc rpc,
+            PeerClient peers,
             ClientId client,
             LeaderSignal signal,
             long attemptMillis) {
         this.own = own;
         this.commits = commits;
-        this.rpc = rpc;
+        this.peers = peers;
         this.client = client;
         this.signal = signal;
         this.attemptMillis = attemptMillis;
@@ -52,7 +55,7 @@ public final class DivisionChannel implements LeaderChannel {
         try {
             RaftServer.Division division = own.get();
             RaftPeerId leader = division.getInfo().getLeaderId();
-            return leader == null || !own.connects(leader, rpc)
+            return leader == null || OwnDivision.findAddress(division, leader).isEmpty()
                     ? Optional.empty()
                     : Optional.of(leader);
         } catch (GroupMismatchException e) {
@@ -76,16 +79,13 @@ public final class DivisionChannel implements LeaderChannel {
         try {
             return leader.equals(own.server().getId())
                     ? commits.submit(own.server(), request)
-                    : rpc.sendRequestAsyncUnordered(request);
-        } catch (RuntimeException e) {
+                    : peers.begin(
+                            OwnDivision.requireAddress(own.get(), leader),
+                            Calls.PROPOSE,
+                            request,
+                            Duration.ofMillis(attemptMillis));
+        } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    @Override
-    public void failed(RaftPeerId peer, Throwable cause) {
-        if (!peer.equals(own.server().getId())) {
-            rpc.handleException(peer, cause, true);
         }
     }
 }

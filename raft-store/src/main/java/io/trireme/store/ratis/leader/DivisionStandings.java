@@ -1,31 +1,33 @@
 package io.trireme.store.ratis.leader;
 
-import org.apache.ratis.client.RaftClientRpc;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
+import io.trireme.store.Bytes;
+import io.trireme.store.ratis.transport.Calls;
+import io.trireme.store.ratis.transport.PeerClient;
+
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.RaftServer;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
-/** Asks members by Ratis' own client; {@link StandingAnswers} answers there. */
+/** How members stand in Ratis: asks others, and answers them. */
 public final class DivisionStandings implements Standings {
     private final OwnDivision own;
     private final LeaderChannel channel;
-    private final RaftClientRpc rpc;
-    private final ClientId client;
+    private final PeerClient peers;
+    private final Duration limit;
 
+    /**
+     * @param limit for one question
+     */
     public DivisionStandings(
-            OwnDivision own, LeaderChannel channel, RaftClientRpc rpc, ClientId client) {
+            OwnDivision own, LeaderChannel channel, PeerClient peers, Duration limit) {
         this.own = own;
         this.channel = channel;
-        this.rpc = rpc;
-        this.client = client;
+        this.peers = peers;
+        this.limit = limit;
     }
 
     @Override
@@ -46,37 +48,24 @@ public final class DivisionStandings implements Standings {
     @Override
     public CompletableFuture<Standing> ask(String member) {
         var peer = RaftPeerId.valueOf(member);
-        RaftClientRequest request =
-                RaftClientRequest.newBuilder()
-                        .setClientId(client)
-                        .setServerId(peer)
-                        .setGroupId(own.group())
-                        .setCallId(CallId.getAndIncrement())
-                        .setMessage(Message.EMPTY)
-                        .setType(RaftClientRequest.readRequestType())
-                        .build();
-        CompletableFuture<RaftClientReply> answer;
         try {
-            answer =
-                    own.connects(peer, rpc)
-                            ? rpc.sendRequestAsyncUnordered(request)
-                            : CompletableFuture.failedFuture(
-                                    new IOException(member + " is no member any more"));
-        } catch (IOException | RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            return peers.begin(
+                            OwnDivision.requireAddress(own.get(), peer),
+                            Calls.STANDING,
+                            own.requestHead(own.server().getId(), peer),
+                            limit)
+                    .thenApply(Standing::decode);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
         }
-        return answer.thenApply(DivisionStandings::standing);
     }
 
-    @Override
-    public void failed(String member, Throwable cause) {
-        channel.failed(RaftPeerId.valueOf(member), cause);
-    }
-
-    private static Standing standing(RaftClientReply reply) {
-        if (!reply.isSuccess()) {
-            throw new CompletionException(reply.getException());
+    /** What another member gets that asks. A leader sees to it that the asker can read so far. */
+    public static Bytes answer(RaftServer.Division division, Followers followers) {
+        Standing standing = Standing.of(division);
+        if (standing.leads()) {
+            followers.announceRead(standing.applied());
         }
-        return Standing.decode(Replies.bytes(reply.getMessage()));
+        return standing.encode();
     }
 }

@@ -6,6 +6,7 @@ import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryCodec;
 import io.trireme.store.core.EntryReply;
 import io.trireme.store.ratis.config.StoreTimeouts;
+import io.trireme.store.ratis.transport.Deadlines;
 
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -155,10 +156,6 @@ public final class EntryDelivery {
                     .<Attempt>map(Answered::new)
                     .orElseGet(() -> new Failed(true, new TimeoutException(LAGS)));
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof TimeoutException late) {
-                return new Failed(true, late);
-            }
-            channel.failed(leader, e.getCause());
             return failed(e.getCause());
         }
     }

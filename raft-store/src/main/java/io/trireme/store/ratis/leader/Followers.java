@@ -4,12 +4,15 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.JavaUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -44,12 +47,15 @@ public final class Followers {
     /** Peers of which the log says last that they do not answer. */
     private final Set<RaftPeerId> missed = ConcurrentHashMap.newKeySet();
 
+    /** Why the last message to a peer failed, until one is answered. */
+    private final Map<RaftPeerId, String> failures = new ConcurrentHashMap<>();
+
     /** Peers of which the log says that their data are lost. */
     private final Set<RaftPeerId> emptied = ConcurrentHashMap.newKeySet();
 
     /**
      * @param silent a follower that has not answered for so long is told nothing ahead of its
-     *     heartbeats; each message to one that is down would wait for its time-out, with a warning
+     *     heartbeats
      */
     public Followers(Duration silent) {
         this.silentMillis = silent.toMillis();
@@ -102,10 +108,18 @@ public final class Followers {
      * another message and was lost.
      */
     public void answered(FollowerInfo follower) {
+        failures.remove(follower.getId());
         for (LogAppender appender : appenders) {
             if (appender.getFollowerId().equals(follower.getId()) && lags(appender)) {
                 announce(appender.getRaftLog().getLastCommittedIndex());
             }
+        }
+    }
+
+    /** Called when a message to a follower failed; the operator hears of it if that lasts. */
+    public void failed(RaftPeerId peer, Throwable cause) {
+        if (!(cause instanceof CancellationException)) {
+            failures.put(peer, JavaUtils.unwrapCompletionException(cause).toString());
         }
     }
 
@@ -118,8 +132,8 @@ public final class Followers {
     }
 
     /**
-     * One line when a follower falls silent and one when it is back, in place of Ratis' many. Only
-     * a leader that commits comes here; without a quorum the loss of the leader is what is logged.
+     * One line when a follower falls silent and one when it is back. Only a leader that commits
+     * comes here; without a quorum the loss of the leader is what is logged.
      */
     void noteSilence(RaftPeerId peer, long silence) {
         if (silence < silentMillis) {
@@ -132,6 +146,7 @@ public final class Followers {
             LOG.atWarn()
                     .addKeyValue("peer", peer)
                     .addKeyValue("silent-millis", silence)
+                    .addKeyValue("reason", failures.getOrDefault(peer, "none known"))
                     .log("peer does not answer; it is tried again until it does");
         }
     }

@@ -1,18 +1,22 @@
 package io.trireme.store.ratis.leader;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.trireme.store.Bytes;
 import io.trireme.store.core.EntryCodec;
 import io.trireme.store.core.Invariant;
 import io.trireme.store.ratis.config.StoreLimits;
+import io.trireme.store.ratis.transport.Deadlines;
 
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.rpc.CallId;
@@ -23,6 +27,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -32,12 +39,14 @@ import java.util.function.LongSupplier;
  * through the log go together as its next one. What an entry of the log costs, two messages and a
  * flush on each member, is so shared by all that wait.
  *
- * <p>On a member that does not lead, Ratis refuses them at once. A request that is no write of this
- * group is not taken ({@link #takes}), but left to Ratis, which refuses what is of another.
+ * <p>On a member that does not lead, Ratis refuses them at once.
  */
 public final class GroupCommit {
+    private static final long IDLE_SECONDS = 10;
+
     private final RaftGroupId group;
-    private final ClientId client;
+    private final ClientId client = ClientId.randomId();
+    private final Executor sender;
     private final int inFlightMax;
     private final int groupBytesMax;
     private final long waitingBytesMax;
@@ -59,34 +68,42 @@ public final class GroupCommit {
     }
 
     /**
-     * @param client of the groups; no other may use it
      * @param limitMillis an answer that is not there after so long is not waited for; the entries
      *     may be applied nevertheless. One that has waited for so long does not go any more: its
      *     member has asked again.
      */
-    public GroupCommit(RaftGroupId group, ClientId client, StoreLimits limits, long limitMillis) {
-        this(group, client, limits, limitMillis, System::nanoTime);
+    public GroupCommit(RaftGroupId group, StoreLimits limits, long limitMillis) {
+        this(group, limits, limitMillis, System::nanoTime, ownThread());
     }
 
     GroupCommit(
             RaftGroupId group,
-            ClientId client,
             StoreLimits limits,
             long limitMillis,
-            LongSupplier nanoTime) {
+            LongSupplier nanoTime,
+            Executor sender) {
         this.nanoTime = nanoTime;
         this.group = group;
-        this.client = client;
+        this.sender = sender;
         this.inFlightMax = limits.groupsInFlightMax();
         this.groupBytesMax = limits.entryBytesMax();
         this.waitingBytesMax = limits.waitingBytesMax();
         this.limitMillis = limitMillis;
     }
 
-    /** Whether a request is a write of this group. */
-    public boolean takes(RaftClientRequest request) {
-        return request.is(RaftClientRequest.writeRequestType().getTypeCase())
-                && request.getRaftGroupId().equals(group);
+    /**
+     * Groups are handed to Ratis by a thread that does nothing else, and ends when it has nothing
+     * to do. Ratis may make it wait for its lock or a slow disk, which the applying thread and
+     * timers must not; and it stops the member if that thread is interrupted, as a caller's may be.
+     */
+    private static Executor ownThread() {
+        return new ThreadPoolExecutor(
+                0,
+                1,
+                IDLE_SECONDS,
+                SECONDS,
+                new LinkedBlockingQueue<>(),
+                Thread.ofPlatform().daemon().name("store-group").factory());
     }
 
     /** Whether an answer says that there was no room to wait, and the entry is in no log. */
@@ -116,7 +133,9 @@ public final class GroupCommit {
         } finally {
             lock.unlock();
         }
-        send(server, next);
+        if (!next.isEmpty()) {
+            sender.execute(() -> send(server, next));
+        }
         return proposal.answer();
     }
 
@@ -124,7 +143,11 @@ public final class GroupCommit {
      * As {@link #submit}, for another member. In place of a reply that is too large for a message
      * it gets an empty one: its own state has the reply when it holds the entry of that index.
      */
-    public CompletableFuture<RaftClientReply> serve(RaftServer server, RaftClientRequest request) {
+    public CompletableFuture<RaftClientReply> serve(RaftServer server, RaftClientRequest request)
+            throws GroupMismatchException {
+        if (!request.getRaftGroupId().equals(group)) {
+            throw new GroupMismatchException("the entry is for another cluster");
+        }
         return submit(server, request)
                 .thenApply(
                         reply ->
@@ -140,13 +163,11 @@ public final class GroupCommit {
                 .setSuccess()
                 .setMessage(message)
                 .setLogIndex(logged.getLogIndex())
-                .setCommitInfos(logged.getCommitInfos())
                 .build();
     }
 
     /**
-     * A reply, not a failure: Ratis fails all that the asking member has under way with what fails
-     * one. Of the exceptions that a reply can carry, this one can tell of a cause.
+     * Of the exceptions that a reply can carry, this one can tell of a cause.
      *
      * @param cause with a message
      */
@@ -205,14 +226,17 @@ public final class GroupCommit {
                                 });
     }
 
-    /**
-     * Who completes a group is Ratis' applying thread, or the only one that timers have; a proposal
-     * may have to wait for Ratis' lock, or for its log while the disk is slow.
-     */
     private void sendNext(RaftServer server, int answered, long begunNanos) {
-        Thread.ofVirtual()
-                .name("store-group")
-                .start(() -> send(server, next(server, answered, begunNanos)));
+        lock.lock();
+        try {
+            if (answered == 1 && waiting.isEmpty()) {
+                inFlight--;
+                return;
+            }
+        } finally {
+            lock.unlock();
+        }
+        sender.execute(() -> send(server, next(server, answered, begunNanos)));
     }
 
     private List<Proposal> next(RaftServer server, int answered, long begunNanos) {
@@ -230,7 +254,9 @@ public final class GroupCommit {
 
     private CompletableFuture<RaftClientReply> ask(RaftServer server, List<Proposal> sent) {
         try {
-            return server.submitClientRequestAsync(request(server, sent));
+            // The server would hand it to yet another thread.
+            var division = (RaftClientAsynchronousProtocol) server.getDivision(group);
+            return division.submitClientRequestAsync(request(server, sent));
         } catch (IOException | RuntimeException | Error e) {
             // An error too: who waits behind this group would else wait for ever.
             return CompletableFuture.failedFuture(e);

@@ -19,7 +19,4 @@ public interface LeaderChannel {
     Optional<RaftPeerId> leader() throws IOException;
 
     CompletableFuture<RaftClientReply> write(RaftPeerId leader, byte[] entry);
-
-    /** A request to a peer failed: the connection is made anew before the next. */
-    void failed(RaftPeerId peer, Throwable cause);
 }

@@ -2,7 +2,6 @@ package io.trireme.store.ratis.leader;
 
 import io.trireme.store.ratis.config.StoreConfig;
 
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -11,12 +10,6 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.util.NetUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,13 +25,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Notices at once that the leader's process has ended, and elects another without waiting for the
  * election timeout, which must be long enough for pauses.
  *
- * <p>When the stream of the leader's entries breaks, its address is tried. Only a refused
- * connection counts: the machine is there and says that nobody listens. A pause, a partition or a
- * lost machine refuses nothing and is left to the timeout, so this never deposes a leader that
- * lives. Raft allows an election at any time, so a wrong guess would cost a moment and break no
- * promise.
+ * <p>When a connection of the leader ends, its address is tried. Only a refused connection counts:
+ * the machine is there and says that nobody listens. A pause, a partition or a lost machine refuses
+ * nothing and is left to the timeout, so this never deposes a leader that lives. Raft allows an
+ * election at any time, so a wrong guess would cost a moment and break no promise.
  */
-public final class LeaderLoss implements ServerInterceptor {
+public final class LeaderLoss {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLoss.class);
 
     /** A process that is being killed may close its connections before the socket it listens on. */
@@ -64,35 +56,8 @@ public final class LeaderLoss implements ServerInterceptor {
         own = division;
     }
 
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        ServerCall.Listener<Q> listener = next.startCall(call, headers);
-        if (!"appendEntries".equals(call.getMethodDescriptor().getBareMethodName())) {
-            return listener;
-        }
-        return new SimpleForwardingServerCallListener<>(listener) {
-            private ByteString sender = ByteString.EMPTY;
-
-            @Override
-            public void onMessage(Q message) {
-                if (message instanceof AppendEntriesRequestProto request) {
-                    sender = request.getServerRequest().getRequestorId();
-                }
-                super.onMessage(message);
-            }
-
-            @Override
-            public void onCancel() {
-                super.onCancel();
-                if (!sender.isEmpty()) {
-                    streamBroke(RaftPeerId.valueOf(sender));
-                }
-            }
-        };
-    }
-
-    private void streamBroke(RaftPeerId leader) {
+    /** To be called when a connection has ended by which a member sent entries or heartbeats. */
+    public void connectionEnded(RaftPeerId leader) {
         if (own != null && looking.compareAndSet(false, true)) {
             Thread.ofVirtual().name("store-" + self + "-leader-loss").start(() -> look(leader));
         }
@@ -103,7 +68,10 @@ public final class LeaderLoss implements ServerInterceptor {
             long seen = signal.changes();
             RaftConfiguration members = own.get().getRaftConf();
             RaftPeer peer = members.getPeer(leader);
-            if (peer != null && refuses(NetUtils.createSocketAddr(peer.getAddress()), seen)) {
+            DivisionInfo now = own.get().getInfo();
+            if (peer != null
+                    && stands(now.isFollower(), now.getLeaderId(), leader)
+                    && refuses(NetUtils.createSocketAddr(peer.getAddress()), seen)) {
                 int turn = new Rivals(own).ahead(leader);
                 signal.await(seen, TimeUnit.MILLISECONDS.toNanos(TURN_MILLIS * turn));
                 elect(leader);

@@ -1,6 +1,5 @@
 package io.trireme.store.ratis.leader;
 
-import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroup;
@@ -13,7 +12,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ProtoUtils;
 
 import java.io.IOException;
-import java.util.List;
+import java.util.Optional;
 
 /** This member's part in its group, once it has one. */
 public final class OwnDivision {
@@ -43,21 +42,19 @@ public final class OwnDivision {
         return begun.getGroupId();
     }
 
-    /**
-     * Sees to it that a client can reach a member. Its connections follow what was applied; a
-     * member that is far behind knows others from the end of its log.
-     *
-     * @return whether this member knows the other at all
-     * @throws IOException if this member is stopping, or in no group
-     */
-    boolean connects(RaftPeerId member, RaftClientRpc rpc) throws IOException {
-        RaftPeer known =
-                get().getRaftConf().getPeer(member, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
-        if (known == null) {
-            return false;
-        }
-        rpc.addRaftPeers(List.of(known));
-        return true;
+    /** Where a member is, by the newest members in this one's log. */
+    static Optional<String> findAddress(RaftServer.Division division, RaftPeerId member) {
+        return Optional.ofNullable(
+                        division.getRaftConf()
+                                .getPeer(member, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER))
+                .map(RaftPeer::getAddress);
+    }
+
+    /** As {@link #findAddress}, of one who must be a member. */
+    public static String requireAddress(RaftServer.Division division, RaftPeerId member)
+            throws IOException {
+        return findAddress(division, member)
+                .orElseThrow(() -> new IOException(member + " is no member"));
     }
 
     /** What begins a request that one member sends another. */

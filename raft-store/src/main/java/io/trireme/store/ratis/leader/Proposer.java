@@ -10,6 +10,7 @@ import io.trireme.store.core.EntryCodec;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.metrics.StoreMetrics;
+import io.trireme.store.ratis.transport.Deadlines;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

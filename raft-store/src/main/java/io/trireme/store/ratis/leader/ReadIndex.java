@@ -4,8 +4,11 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.trireme.store.StoreException;
 import io.trireme.store.ratis.config.StoreTimeouts;
+import io.trireme.store.ratis.transport.Deadlines;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -183,32 +186,22 @@ public final class ReadIndex {
     private void askOnce(Question question, Set<String> members)
             throws IOException, InterruptedException {
         question.answered(standings.self(), standings.own());
-        Map<String, CompletableFuture<Void>> answers = new TreeMap<>();
+        List<CompletableFuture<Void>> answers = new ArrayList<>();
         for (String member : members) {
-            answers.put(
-                    member,
+            answers.add(
                     standings.ask(member).thenAccept(answer -> question.answered(member, answer)));
         }
         try {
             var enough =
                     CompletableFuture.anyOf(
                             question.index,
-                            CompletableFuture.allOf(
-                                    answers.values().toArray(CompletableFuture<?>[]::new)));
+                            CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)));
             Deadlines.limit(enough, MILLISECONDS.toNanos(PATIENCE_MILLIS)).get();
         } catch (ExecutionException _) {
             // Whether it was enough is seen by the question.
         }
         if (question.index.isDone()) {
             enough = question.enough;
-            return;
         }
-        // One that is down is not connected to anew while the others are enough.
-        answers.forEach(
-                (member, answer) -> {
-                    if (answer.isCompletedExceptionally()) {
-                        standings.failed(member, answer.exceptionNow());
-                    }
-                });
     }
 }

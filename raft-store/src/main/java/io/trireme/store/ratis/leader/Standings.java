@@ -25,10 +25,4 @@ public interface Standings {
 
     /** Asks another member. */
     CompletableFuture<Standing> ask(String member);
-
-    /**
-     * A question to a member failed: the connection is made anew before the next. May wait for the
-     * old one to end, so it is not for who completes an answer.
-     */
-    void failed(String member, Throwable cause);
 }

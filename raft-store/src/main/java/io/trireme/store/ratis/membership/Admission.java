@@ -17,13 +17,10 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.util.NetUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,9 +37,8 @@ import java.util.stream.Stream;
  * <p>Where a group goes on, the member enrolls through its log, which is a test and set that a
  * quorum without this member commits: either it never took part, or it is refused. Decision 0009.
  */
-public final class Admission implements AutoCloseable {
+public final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
-    private static final int CONNECT_MILLIS = 200;
 
     private final String self;
     private final Enrollment enrollment;
@@ -117,8 +113,6 @@ public final class Admission implements AutoCloseable {
 
     private FirstStart.Answer ask(RaftPeer peer) {
         try {
-            // A connection that was refused is tried again by gRPC only after a second and more.
-            connect(NetUtils.createSocketAddr(peer.getAddress()));
             List<RaftGroupId> groups = admin.groups(peer);
             if (groups.isEmpty()) {
                 return new FirstStart.Empty();
@@ -128,14 +122,7 @@ public final class Admission implements AutoCloseable {
                     : new FirstStart.Silent("it is of another cluster: its cluster-id differs");
         } catch (IOException | RuntimeException e) {
             LOG.atDebug().addKeyValue("peer", peer).setCause(e).log("a peer does not answer");
-            admin.reconnect(peer, e);
             return new FirstStart.Silent(PeerFailure.sentence(e));
-        }
-    }
-
-    private static void connect(InetSocketAddress address) throws IOException {
-        try (var socket = new Socket()) {
-            socket.connect(address, CONNECT_MILLIS);
         }
     }
 
@@ -187,7 +174,6 @@ public final class Admission implements AutoCloseable {
                     .addKeyValue("leader", leader)
                     .setCause(e)
                     .log("the leader did not answer");
-            admin.reconnect(leader, e);
             return Answer.UNKNOWN;
         }
     }
@@ -198,10 +184,5 @@ public final class Admission implements AutoCloseable {
 
     private static boolean votes(RaftPeer member, RaftPeerId id) {
         return member.getId().equals(id) && member.getStartupRole() == RaftPeerRole.FOLLOWER;
-    }
-
-    @Override
-    public void close() {
-        admin.close();
     }
 }

@@ -1,17 +1,13 @@
 package io.trireme.store.ratis.membership;
 
-import io.trireme.store.ratis.files.Closing;
 import io.trireme.store.ratis.leader.Replies;
+import io.trireme.store.ratis.transport.Call;
+import io.trireme.store.ratis.transport.Calls;
+import io.trireme.store.ratis.transport.PeerClient;
 
-import org.apache.ratis.client.RaftClientRpc;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcFactory;
-import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.GroupInfoRequest;
-import org.apache.ratis.protocol.GroupListReply;
 import org.apache.ratis.protocol.GroupListRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -23,7 +19,6 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -33,27 +28,29 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * Ratis' administrative calls, in process or to another server. Made for one purpose, so that its
- * connections never go where a member was before.
- */
-public final class GroupAdmin implements AutoCloseable {
+/** Ratis' administrative calls, in process or to another server. */
+public final class GroupAdmin {
     private final RaftServer server;
     private final RaftGroupId group;
     private final MemberChangeGuard changes;
     private final ClientId client = ClientId.randomId();
-    private final RaftClientRpc rpc;
+    private final PeerClient peers;
+    private final Duration attempt;
 
+    /**
+     * @param attempt for a call to another server
+     */
     public GroupAdmin(
             RaftServer server,
             RaftGroupId group,
             MemberChangeGuard changes,
-            Parameters parameters,
-            RaftProperties properties) {
+            PeerClient peers,
+            Duration attempt) {
         this.server = server;
         this.group = group;
         this.changes = changes;
-        this.rpc = new GrpcFactory(parameters).newRaftClientRpc(client, properties);
+        this.peers = peers;
+        this.attempt = attempt;
     }
 
     /** What a server knows of itself and the group. */
@@ -62,13 +59,13 @@ public final class GroupAdmin implements AutoCloseable {
         if (peer.getId().equals(server.getId())) {
             return server.getGroupInfo(request);
         }
-        return (GroupInfoReply) send(peer, request);
+        return send(peer, Calls.DESCRIBE_GROUP, request);
     }
 
     /** The groups that a server takes part in. */
     List<RaftGroupId> groups(RaftPeer peer) throws IOException {
         var request = new GroupListRequest(client, peer.getId(), group, CallId.getAndIncrement());
-        return ((GroupListReply) send(peer, request)).getGroupIds();
+        return send(peer, Calls.LIST_GROUPS, request).getGroupIds();
     }
 
     /**
@@ -80,6 +77,7 @@ public final class GroupAdmin implements AutoCloseable {
         RaftClientReply reply =
                 send(
                         leader,
+                        Calls.PROPOSE,
                         RaftClientRequest.newBuilder()
                                 .setClientId(client)
                                 .setServerId(leader.getId())
@@ -96,11 +94,6 @@ public final class GroupAdmin implements AutoCloseable {
         return reply.getMessage();
     }
 
-    /** The next call to a server goes by a new connection. */
-    void reconnect(RaftPeer peer, Throwable cause) {
-        rpc.handleException(peer.getId(), cause, true);
-    }
-
     /**
      * Asks the leader for other members, if they are still those that were looked at ({@link
      * MemberChangeGuard}).
@@ -115,7 +108,7 @@ public final class GroupAdmin implements AutoCloseable {
         RaftClientReply reply =
                 leader.getId().equals(server.getId())
                         ? inProcess(request, limit)
-                        : send(leader, request);
+                        : send(leader, Calls.CHANGE_MEMBERS, request);
         if (!reply.isSuccess()) {
             throw reply.getException() == null
                     ? new IOException("the leader did not change the members")
@@ -136,7 +129,7 @@ public final class GroupAdmin implements AutoCloseable {
         RaftClientReply reply =
                 leader.getId().equals(server.getId())
                         ? server.transferLeadership(request)
-                        : send(leader, request);
+                        : send(leader, Calls.TRANSFER_LEADERSHIP, request);
         if (!reply.isSuccess()) {
             throw reply.getException() == null
                     ? new IOException("leadership was not handed on")
@@ -158,17 +151,7 @@ public final class GroupAdmin implements AutoCloseable {
         }
     }
 
-    private RaftClientReply send(RaftPeer peer, RaftClientRequest request) throws IOException {
-        rpc.addRaftPeers(List.of(peer));
-        try {
-            return rpc.sendRequest(request);
-        } catch (StatusRuntimeException e) {
-            throw GrpcUtil.unwrapException(e);
-        }
-    }
-
-    @Override
-    public void close() {
-        Closing.logged(rpc);
+    private <Q, A> A send(RaftPeer peer, Call<Q, A> call, Q request) throws IOException {
+        return peers.call(peer.getAddress(), call, request, attempt);
     }
 }

@@ -54,7 +54,7 @@ public final class ReplicatedMembers implements Members {
     /** How long a new member may take to answer; it must have been started before. */
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
-    private final Supplier<GroupAdmin> admins;
+    private final GroupAdmin admin;
     private final LeaderChannel leaders;
     private final Supplier<List<RaftPeer>> known;
     private final Duration limit;
@@ -64,11 +64,11 @@ public final class ReplicatedMembers implements Members {
      * @param known the members as this one knows them
      */
     public ReplicatedMembers(
-            Supplier<GroupAdmin> admins,
+            GroupAdmin admin,
             LeaderChannel leaders,
             Supplier<List<RaftPeer>> known,
             StoreTimeouts timeouts) {
-        this.admins = admins;
+        this.admin = admin;
         this.leaders = leaders;
         this.known = known;
         this.limit = timeouts.request();
@@ -94,13 +94,10 @@ public final class ReplicatedMembers implements Members {
                         "member %s has the address %s".formatted(member.id(), member.address()));
             }
         }
-        try (GroupAdmin admin = admins.get()) {
-            return switch (look(admin, candidate)) {
-                case Newcomer.Waiting(var member) -> takeIn(admin, member);
-                case Newcomer.NotWaiting(var sentence) ->
-                        new Refused(Refusal.NOT_WAITING, sentence);
-            };
-        }
+        return switch (look(candidate)) {
+            case Newcomer.Waiting(var member) -> takeIn(member);
+            case Newcomer.NotWaiting(var sentence) -> new Refused(Refusal.NOT_WAITING, sentence);
+        };
     }
 
     @Override
@@ -118,7 +115,7 @@ public final class ReplicatedMembers implements Members {
         return change(new MemberChange.Remove(id));
     }
 
-    private Newcomer look(GroupAdmin admin, Candidate candidate) {
+    private Newcomer look(Candidate candidate) {
         var peer = RaftPeer.newBuilder().setId(UNKNOWN).setAddress(candidate.address()).build();
         long deadline = System.nanoTime() + ANSWER_LIMIT.toNanos();
         while (true) {
@@ -141,14 +138,9 @@ public final class ReplicatedMembers implements Members {
     }
 
     private MembershipOutcome change(MemberChange change) {
-        try (GroupAdmin admin = admins.get()) {
-            return change(admin, change);
-        }
-    }
 
-    private MembershipOutcome change(GroupAdmin admin, MemberChange change) {
         var attempts = new Attempts(limit);
-        return run(admin, change, attempts).orElseThrow(attempts::failure);
+        return run(change, attempts).orElseThrow(attempts::failure);
     }
 
     /**
@@ -156,22 +148,22 @@ public final class ReplicatedMembers implements Members {
      * the configuration before they hold its last entry, and so, where the log was purged, a copy
      * of the state; if the leader changes meanwhile, the next one has to be asked again.
      */
-    private MembershipOutcome takeIn(GroupAdmin admin, Member member) {
+    private MembershipOutcome takeIn(Member member) {
         var change = new MemberChange.Add(member);
         var attempts = new Attempts(limit);
-        Optional<MembershipOutcome> outcome = run(admin, change, attempts);
-        while (outcome.isEmpty() && attempts.underWay() && answersSoon(admin, member)) {
+        Optional<MembershipOutcome> outcome = run(change, attempts);
+        while (outcome.isEmpty() && attempts.underWay() && answersSoon(member)) {
             LOG.atInfo().addKeyValue("member", member.id()).log("a new member is still copying");
             attempts.goOn(limit, COPY_PAUSE_NANOS);
-            outcome = run(admin, change, attempts);
+            outcome = run(change, attempts);
         }
         return outcome.orElseThrow(attempts::failure);
     }
 
-    private boolean answersSoon(GroupAdmin admin, Member member) {
+    private boolean answersSoon(Member member) {
         RaftPeer peer = StoredPeers.peer(member, 0);
         long deadline = System.nanoTime() + silence.toNanos();
-        while (!answers(admin, peer)) {
+        while (!answers(peer)) {
             if (System.nanoTime() > deadline) {
                 return false;
             }
@@ -181,19 +173,17 @@ public final class ReplicatedMembers implements Members {
     }
 
     /** Empty if the time for it is over. */
-    private Optional<MembershipOutcome> run(
-            GroupAdmin admin, MemberChange change, Attempts attempts) {
+    private Optional<MembershipOutcome> run(MemberChange change, Attempts attempts) {
         while (attempts.leftNanos() > 0) {
             long seen = leaders.signal().changes();
             try {
-                Optional<MembershipOutcome> outcome = attempt(admin, change, attempts);
+                Optional<MembershipOutcome> outcome = attempt(change, attempts);
                 if (outcome.isPresent()) {
                     return outcome;
                 }
             } catch (ReconfigurationTimeoutException e) {
                 // A machine that writes its copy of a large state may say nothing for a while.
-                if (!(change instanceof MemberChange.Add(var member))
-                        || !answersSoon(admin, member)) {
+                if (!(change instanceof MemberChange.Add(var member)) || !answersSoon(member)) {
                     LOG.atInfo().addKeyValue("member", change.id()).setCause(e).log("not taken in");
                     return Optional.of(
                             new Refused(
@@ -251,15 +241,15 @@ public final class ReplicatedMembers implements Members {
     }
 
     /** Empty if there is no leader, or it is busy with another change, or was to hand on first. */
-    private Optional<MembershipOutcome> attempt(
-            GroupAdmin admin, MemberChange change, Attempts attempts) throws IOException {
+    private Optional<MembershipOutcome> attempt(MemberChange change, Attempts attempts)
+            throws IOException {
         Optional<RaftPeer> leader = leader();
         if (leader.isEmpty()) {
             return Optional.empty();
         }
         GroupInfoReply reply = admin.info(leader.get());
         attempts.led = true;
-        Optional<GroupView> found = view(admin, leader.get(), reply);
+        Optional<GroupView> found = view(leader.get(), reply);
         if (found.isEmpty()) {
             return Optional.empty();
         }
@@ -270,7 +260,7 @@ public final class ReplicatedMembers implements Members {
         return switch (change.plan(group)) {
             case Denied(var why) -> Optional.of(why);
             case Next _ when leads(change, group) -> {
-                handOn(admin, leader.get(), group);
+                handOn(leader.get(), group);
                 yield Optional.empty();
             }
             case Next(var members) -> {
@@ -289,7 +279,7 @@ public final class ReplicatedMembers implements Members {
     }
 
     /** Who is to be removed cannot lead the change: it would have to count without itself. */
-    private void handOn(GroupAdmin admin, RaftPeer leader, GroupView group) throws IOException {
+    private void handOn(RaftPeer leader, GroupView group) throws IOException {
         Optional<Member> successor =
                 group.voters().stream()
                         .filter(member -> !member.id().equals(group.leader()))
@@ -325,7 +315,7 @@ public final class ReplicatedMembers implements Members {
     }
 
     /** Empty if the member does not lead, or another change is under way. */
-    private Optional<GroupView> view(GroupAdmin admin, RaftPeer leader, GroupInfoReply reply) {
+    private Optional<GroupView> view(RaftPeer leader, GroupInfoReply reply) {
         RaftConfigurationProto conf = reply.getConf().orElseThrow();
         if (!reply.getRoleInfoProto().hasLeaderInfo() || conf.getOldPeersCount() > 0) {
             return Optional.empty();
@@ -341,7 +331,7 @@ public final class ReplicatedMembers implements Members {
         // The leader misses who is gone only after a while, and a wrong change cannot be undone.
         peers.stream()
                 .filter(peer -> !silent.contains(peer.getId().toString()))
-                .filter(peer -> !answers(admin, peer))
+                .filter(peer -> !answers(peer))
                 .forEach(peer -> silent.add(peer.getId().toString()));
         return Optional.of(
                 new GroupView(
@@ -351,7 +341,7 @@ public final class ReplicatedMembers implements Members {
                         lag(leader, reply)));
     }
 
-    private static boolean answers(GroupAdmin admin, RaftPeer peer) {
+    private boolean answers(RaftPeer peer) {
         try {
             return admin.info(peer).isSuccess();
         } catch (IOException e) {

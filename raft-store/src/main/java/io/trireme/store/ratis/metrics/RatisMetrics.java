@@ -29,12 +29,6 @@ import java.util.function.Supplier;
  * its service loader; each member attaches its own under its id.
  */
 public final class RatisMetrics extends MetricRegistries {
-    /** Ends the name of the timer of a follower's heartbeats, after the follower's id. */
-    private static final String HEARTBEAT_LATENCY = "_latency_heartbeat";
-
-    /** Its timers are those of a leader about its followers. */
-    private static final String WIRE = "ratis_grpc";
-
     private final Map<String, StoreMetrics> targets = new ConcurrentHashMap<>();
     private final Map<MetricRegistryInfo, RatisMetricRegistry> registries =
             new ConcurrentHashMap<>();
@@ -168,13 +162,8 @@ public final class RatisMetrics extends MetricRegistries {
 
         /** Where a timer is counted under etcd's name, if it has one there. */
         private Optional<DurationHistogram> histogram(String name) {
-            if (name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME)) {
-                return Optional.of(metrics.logSync());
-            }
-            return info.getApplicationName().equals(WIRE) && name.endsWith(HEARTBEAT_LATENCY)
-                    ? Optional.of(
-                            metrics.roundTrip(
-                                    name.substring(0, name.length() - HEARTBEAT_LATENCY.length())))
+            return name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME)
+                    ? Optional.of(metrics.logSync())
                     : Optional.empty();
         }
 

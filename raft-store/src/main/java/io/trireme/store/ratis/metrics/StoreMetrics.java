@@ -64,7 +64,11 @@ public final class StoreMetrics {
         proposalsFailed.increment();
     }
 
-    DurationHistogram roundTrip(String peer) {
+    public void heartbeatAnswered(String peer, long nanos) {
+        roundTrip(peer).observe(nanos);
+    }
+
+    private DurationHistogram roundTrip(String peer) {
         return roundTrips.computeIfAbsent(
                 peer, _ -> new DurationHistogram(TRIP_BOUND_FIRST, TRIP_BOUNDS));
     }

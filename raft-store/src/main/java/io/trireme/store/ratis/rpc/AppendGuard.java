@@ -6,16 +6,15 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.util.LifeCycle.State;
+import org.apache.ratis.util.ProtoUtils;
 
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Lets a follower acknowledge entries only when its log holds and has flushed them, which is what
@@ -30,6 +29,7 @@ final class AppendGuard {
 
     private final RaftServer server;
     private final long limitNanos;
+    private final ReentrantLock appending = new ReentrantLock();
 
     /**
      * @param limitMillis an acknowledgement that cannot be given for so long fails, and the leader
@@ -40,23 +40,17 @@ final class AppendGuard {
         this.limitNanos = MILLISECONDS.toNanos(limitMillis);
     }
 
-    /**
-     * What the server answers to a leader, but not before it is true. While the member starts, it
-     * refuses as Ratis does, which would log an error and its stack for each heartbeat.
-     */
+    /** What the server answers to a leader, but not before it is true. */
     CompletableFuture<AppendEntriesReplyProto> appendEntries(AppendEntriesRequestProto request)
             throws IOException {
         RaftServer.Division division =
-                server.getDivision(
-                        RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId()));
-        State state = division.getInfo().getLifeCycleState();
-        if (state == State.NEW || state == State.STARTING) {
-            throw new ServerNotReadyException(division.getMemberId() + " is still starting");
-        }
-        var answer = server.appendEntriesAsync(request);
+                RunningDivision.require(
+                        server,
+                        ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
         if (request.getEntriesCount() == 0) {
-            return answer;
+            return server.appendEntriesAsync(request);
         }
+        var answer = appendAlone(request);
         LogEntryProto last = request.getEntries(request.getEntriesCount() - 1);
         RaftLog log = division.getRaftLog();
         return answer.thenCompose(
@@ -64,6 +58,20 @@ final class AppendGuard {
                         reply.getResult() == AppendResult.SUCCESS
                                 ? awaitFlush(log, TermIndex.valueOf(last), reply, System.nanoTime())
                                 : CompletableFuture.completedFuture(reply));
+    }
+
+    /**
+     * Ratis looks whether entries fit under its lock, and appends them outside of it. Those of two
+     * connections, as of an old leader and a new one, must not come between each other.
+     */
+    private CompletableFuture<AppendEntriesReplyProto> appendAlone(
+            AppendEntriesRequestProto request) throws IOException {
+        appending.lock();
+        try {
+            return server.appendEntriesAsync(request);
+        } finally {
+            appending.unlock();
+        }
     }
 
     private CompletableFuture<AppendEntriesReplyProto> awaitFlush(

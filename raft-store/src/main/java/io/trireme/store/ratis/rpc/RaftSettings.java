@@ -3,16 +3,10 @@ package io.trireme.store.ratis.rpc;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreTimeouts;
-import io.trireme.store.ratis.config.StoreTls;
 import io.trireme.store.ratis.files.DataFolder;
-import io.trireme.store.ratis.leader.LeaderLoss;
 
 import org.apache.ratis.RaftConfigKeys;
-import org.apache.ratis.client.RaftClientConfigKeys;
-import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -32,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 public final class RaftSettings {
     private static final int MEBI = 1 << 20;
     private static final int MESSAGE_OVERHEAD_BYTES = 64 << 10;
+    private static final int SNAPSHOT_CHUNK_BYTES = 2 * MEBI;
     private static final long SNAPSHOT_ASK_ENTRIES = 64;
 
     private RaftSettings() {}
@@ -74,28 +69,9 @@ public final class RaftSettings {
                 .build();
     }
 
-    /** Mutual TLS in every role. */
-    public static Parameters parameters(
-            StoreTls tls, LeaderLoss leaderLoss, LateConnections lateConnections) {
-        var config =
-                new GrpcTlsConfig(
-                        tls.key().toFile(),
-                        tls.certificate().toFile(),
-                        tls.authority().toFile(),
-                        true);
-        var parameters = new Parameters();
-        GrpcConfigKeys.TLS.setConf(parameters, config);
-        GrpcConfigKeys.Server.setTlsConf(parameters, config);
-        GrpcConfigKeys.Client.setTlsConf(parameters, config);
-        GrpcConfigKeys.Admin.setTlsConf(parameters, config);
-        GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters,
-                (builder, _) ->
-                        builder.intercept(leaderLoss)
-                                .addTransportFilter(lateConnections)
-                                .handshakeTimeout(
-                                        LateConnections.SILENCE_SECONDS, TimeUnit.SECONDS));
-        return parameters;
+    /** Of a message between members: an entry or a snapshot's chunk, and what stands around it. */
+    static int messageBytesMax(StoreLimits limits) {
+        return Math.max(limits.entryBytesMax(), SNAPSHOT_CHUNK_BYTES) + MEBI;
     }
 
     public static RaftProperties properties(StoreConfig config, DataFolder folder) {
@@ -107,7 +83,6 @@ public final class RaftSettings {
         setLog(properties, config.limits());
         setSnapshots(properties, config.limits());
         setReads(properties);
-        setWire(properties, config);
         return properties;
     }
 
@@ -128,8 +103,6 @@ public final class RaftSettings {
                 properties, millis(timeouts.request().toMillis() * 3));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(1000));
-        RaftClientConfigKeys.Rpc.setRequestTimeout(
-                properties, millis(timeouts.attempt().toMillis()));
         // Repeated entries are known by the state itself, not by this cache.
         RaftServerConfigKeys.RetryCache.setExpiryTime(
                 properties, TimeDuration.valueOf(2, TimeUnit.SECONDS));
@@ -160,8 +133,6 @@ public final class RaftSettings {
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf(32 * MEBI));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, entry);
         RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, 64);
-        // Ratis would let a millisecond pass between messages to a follower.
-        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, millis(0));
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(32 * MEBI));
         RaftServerConfigKeys.Write.setElementLimit(properties, 1_024);
     }
@@ -181,7 +152,7 @@ public final class RaftSettings {
                 properties, (int) Math.min(1_024, limits.snapshotEntries()));
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
-                properties, SizeInBytes.valueOf(2 * MEBI));
+                properties, SizeInBytes.valueOf(SNAPSHOT_CHUNK_BYTES));
     }
 
     /**
@@ -191,17 +162,6 @@ public final class RaftSettings {
         RaftServerConfigKeys.Read.setOption(
                 properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
-    }
-
-    private static void setWire(RaftProperties properties, StoreConfig config) {
-        InetSocketAddress self = config.peers().get(config.self());
-        GrpcConfigKeys.Server.setHost(properties, self.getHostString());
-        GrpcConfigKeys.Server.setPort(properties, self.getPort());
-        GrpcConfigKeys.setMessageSizeMax(
-                properties, SizeInBytes.valueOf(config.limits().entryBytesMax() + 2L * MEBI));
-        GrpcConfigKeys.setFlowControlWindow(properties, SizeInBytes.valueOf(2 * MEBI));
-        // Heartbeats must not queue behind entries, or load deposes the leader.
-        GrpcConfigKeys.Server.setHeartbeatChannel(properties, true);
     }
 
     private static TimeDuration millis(long millis) {

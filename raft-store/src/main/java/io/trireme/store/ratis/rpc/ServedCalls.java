@@ -1,84 +1,112 @@
 package io.trireme.store.ratis.rpc;
 
-import io.trireme.store.ratis.leader.GroupCommit;
-import io.trireme.store.ratis.leader.StandingAnswers;
-import io.trireme.store.ratis.membership.MemberChangeGuard;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.trireme.store.Bytes;
+import io.trireme.store.ratis.leader.DivisionStandings;
+import io.trireme.store.ratis.transport.Calls;
+import io.trireme.store.ratis.transport.Routes;
+
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.GroupListReply;
 import org.apache.ratis.protocol.GroupListRequest;
-import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
 
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
-import java.util.Optional;
+import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * A server as its wire sees it: what leaders append goes through an {@link AppendGuard}, what other
- * members ask for to those that are there for it, and all else as it is.
- */
-public final class ServedCalls {
+/** Answers the calls that come by one connection, on its thread. */
+final class ServedCalls {
     private final RaftServer server;
     private final AppendGuard guard;
-    private final Desks desks;
+    private final RpcParts parts;
 
-    private ServedCalls(RaftServer server, AppendGuard guard, Desks desks) {
+    /** Who has spoken as a leader on this connection; null if nobody has. */
+    private ByteString leader;
+
+    ServedCalls(RaftServer server, AppendGuard guard, RpcParts parts) {
         this.server = server;
         this.guard = guard;
-        this.desks = desks;
+        this.parts = parts;
+    }
+
+    Routes routes() {
+        return new Routes(this::ended)
+                .add(Calls.APPEND_ENTRIES, this::appendEntries)
+                .add(
+                        Calls.REQUEST_VOTE,
+                        request ->
+                                completedFuture(
+                                        addressee(request.getServerRequest()).requestVote(request)))
+                .add(
+                        Calls.INSTALL_SNAPSHOT,
+                        request ->
+                                completedFuture(
+                                        addressee(request.getServerRequest())
+                                                .installSnapshot(request)))
+                .add(
+                        Calls.START_ELECTION,
+                        request ->
+                                completedFuture(
+                                        addressee(request.getServerRequest())
+                                                .startLeaderElection(request)))
+                .add(Calls.PROPOSE, request -> parts.commits().serve(server, request))
+                .add(Calls.STANDING, this::standing)
+                .add(Calls.LIST_GROUPS, this::groups)
+                .add(Calls.DESCRIBE_GROUP, server::getGroupInfoAsync)
+                .add(Calls.CHANGE_MEMBERS, request -> parts.changes().change(server, request))
+                .add(Calls.TRANSFER_LEADERSHIP, server::transferLeadershipAsync);
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> appendEntries(
+            AppendEntriesRequestProto request) throws IOException {
+        requireAddressee(request.getServerRequest());
+        leader = request.getServerRequest().getRequestorId();
+        return guard.appendEntries(request);
+    }
+
+    private CompletableFuture<Bytes> standing(RaftRpcRequestProto request) throws IOException {
+        RaftGroupId group = ProtoUtils.toRaftGroupId(request.getRaftGroupId());
+        return completedFuture(
+                DivisionStandings.answer(
+                        RunningDivision.require(addressee(request), group), parts.followers()));
     }
 
     /**
-     * Who answers other members in place of Ratis.
-     *
-     * @param commits what they propose
-     * @param standings what they ask of this member's standing
-     * @param changes a change of members
+     * A server that looks for another group is told this member's, also while that waits to take
+     * part. No groups at all would pass for a new member of the asker's cluster.
      */
-    public record Desks(
-            GroupCommit commits, StandingAnswers standings, MemberChangeGuard changes) {}
-
-    static RaftServer of(RaftServer server, AppendGuard guard, Desks desks) {
-        var calls = new ServedCalls(server, guard, desks);
-        return (RaftServer)
-                Proxy.newProxyInstance(
-                        ServedCalls.class.getClassLoader(),
-                        new Class<?>[] {RaftServer.class},
-                        (_, method, arguments) -> calls.invoke(method, arguments));
+    private CompletableFuture<GroupListReply> groups(GroupListRequest request) throws IOException {
+        RaftGroupId own = RaftSettings.groupId(parts.config());
+        return request.getRaftGroupId().equals(own)
+                ? server.getGroupListAsync(request)
+                : completedFuture(new GroupListReply(request, List.of(own)));
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The method that was called returns it.
-    private Object invoke(Method method, Object[] arguments) throws Throwable {
-        if (method.getName().equals("appendEntriesAsync")) {
-            return guard.appendEntries((AppendEntriesRequestProto) arguments[0]);
+    private RaftServer addressee(RaftRpcRequestProto request) throws IOException {
+        requireAddressee(request);
+        return server;
+    }
+
+    /** A member that has another's old address must not be counted for both. */
+    private void requireAddressee(RaftRpcRequestProto request) throws IOException {
+        if (!request.getReplyId().equals(server.getId().toByteString())) {
+            throw new IOException(
+                    "this is member %s, not %s"
+                            .formatted(server.getId(), request.getReplyId().toStringUtf8()));
         }
-        if (method.getName().equals("submitClientRequestAsync")
-                && arguments[0] instanceof RaftClientRequest request) {
-            if (desks.commits().takes(request)) {
-                return desks.commits().serve(server, request);
-            }
-            if (desks.standings().takes(request)) {
-                return CompletableFuture.completedFuture(desks.standings().answer(server, request));
-            }
-        }
-        if (method.getName().equals("getGroupListAsync")) {
-            Optional<GroupListReply> answer =
-                    desks.standings().answerStranger((GroupListRequest) arguments[0]);
-            if (answer.isPresent()) {
-                return CompletableFuture.completedFuture(answer.get());
-            }
-        }
-        if (method.getName().equals("setConfigurationAsync")) {
-            return desks.changes().change(server, (SetConfigurationRequest) arguments[0]);
-        }
-        try {
-            return method.invoke(server, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
+    }
+
+    private void ended() {
+        if (leader != null) {
+            parts.leaderLoss().connectionEnded(RaftPeerId.valueOf(leader));
         }
     }
 }

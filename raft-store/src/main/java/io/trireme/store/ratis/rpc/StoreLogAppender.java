@@ -1,63 +1,296 @@
 package io.trireme.store.ratis.rpc;
 
-import io.trireme.store.ratis.leader.Followers;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import org.apache.ratis.grpc.server.GrpcLogAppender;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import io.trireme.store.ratis.rpc.AppendSchedule.Send;
+import io.trireme.store.ratis.transport.Calls;
+
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
-import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.Timestamp;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 
 /**
- * What a leader sends to one follower: as Ratis does, but that it can go back, and that its thread
- * wakes only when there is something to send.
+ * Brings a leader's log to one follower, as {@link AppendSchedule} says. Its own thread sends;
+ * answers are taken in by the thread that read them, which wakes it only if more is to be sent.
+ *
+ * <p>The follower's next index moves with answers alone, so a failure leaves nothing to undo.
  */
-final class StoreLogAppender extends GrpcLogAppender {
-    private final AwaitForSignal wakeups = new AppenderWakeups(this);
+final class StoreLogAppender extends LogAppenderBase {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreLogAppender.class);
+    private static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 4;
 
-    StoreLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-        super(division, leader, follower);
-    }
+    /** For what a follower writes to its disk. That it is gone, heartbeats tell much sooner. */
+    private static final Duration WRITE_LIMIT = Duration.ofSeconds(30);
 
-    @Override
-    public AwaitForSignal getEventAwaitForSignal() {
-        return wakeups;
-    }
+    private final RpcParts parts;
+    private final Semaphore wakeups = new Semaphore(0);
 
-    /** Ratis calls this for each news of any follower, four times for an entry. */
-    @Override
-    public void notifyLogAppender() {
-        if (shouldSendAppendEntries() || getLeaderState().isFollowerBootstrapping(getFollower())) {
-            super.notifyLogAppender();
+    /** Its monitor also guards changes of the follower's next index. */
+    private final AppendSchedule schedule;
+
+    private volatile Future<?> lastEntries = CompletableFuture.completedFuture(null);
+
+    /** A message under way, without its entries. */
+    private record Sent(Send kind, long previousIndex, long firstIndex, Timestamp at) {
+        static Sent of(Send kind, AppendEntriesRequestProto request) {
+            return new Sent(
+                    kind,
+                    request.hasPreviousLog()
+                            ? request.getPreviousLog().getIndex()
+                            : RaftLog.INVALID_LOG_INDEX,
+                    request.getEntriesCount() > 0
+                            ? request.getEntries(0).getIndex()
+                            : RaftLog.INVALID_LOG_INDEX,
+                    Timestamp.currentTime());
         }
     }
 
-    @Override
-    public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(
-            String requestId, SnapshotInfo snapshot) {
-        var messages = super.newInstallSnapshotRequests(requestId, snapshot);
-        return () -> new SnapshotMessages(messages.iterator(), snapshot);
+    StoreLogAppender(
+            RaftServer.Division division,
+            LeaderState leader,
+            FollowerInfo follower,
+            RpcParts parts) {
+        super(division, leader, follower);
+        this.parts = parts;
+        this.schedule =
+                new AppendSchedule(
+                        parts.config().timeouts().electionTimeoutMin().toNanos()
+                                / HEARTBEATS_PER_ELECTION_TIMEOUT,
+                        System.nanoTime());
     }
 
     @Override
-    protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
-        return lacksAcknowledged(replyNextIndex, getFollower().getMatchIndex())
-                ? replyNextIndex
-                : super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
+    public void run() throws InterruptedException {
+        while (isRunning()) {
+            wakeups.drainPermits();
+            long logEnd = getRaftLog().getNextIndex();
+            long now = System.nanoTime();
+            Optional<Send> due;
+            long restNanos;
+            synchronized (schedule) {
+                due = schedule.due(getFollower().getNextIndex() < logEnd, now);
+                due.ifPresent(kind -> schedule.sent(kind, now));
+                restNanos = schedule.restNanos(now);
+            }
+            if (due.isPresent()) {
+                send(due.get());
+            } else if (!wakeups.tryAcquire(restNanos, NANOSECONDS)) {
+                getLeaderState().checkHealth(getFollower());
+            }
+        }
+    }
+
+    private void send(Send kind) {
+        try {
+            SnapshotInfo snapshot = kind == Send.ENTRIES ? shouldInstallSnapshot() : null;
+            if (snapshot == null) {
+                append(kind);
+            } else {
+                install(snapshot);
+            }
+        } catch (IOException | RuntimeException e) {
+            // Ratis would make another appender, and take its follower for a new member.
+            if (isRunning()) {
+                LOG.atWarn()
+                        .addKeyValue("peer", getFollowerId())
+                        .addKeyValue("reason", e)
+                        .log("entries or a snapshot were not sent; it is tried again");
+            }
+            failed(kind, e);
+        }
+    }
+
+    private void append(Send kind) throws IOException {
+        boolean heartbeat = kind == Send.HEARTBEAT;
+        AppendEntriesRequestProto request =
+                newAppendEntriesRequest(CallId.getAndIncrement(), heartbeat);
+        if (request == null) {
+            throw new IOException("the log has no entry " + getFollower().getNextIndex());
+        }
+        // Entries that were read after this member was deposed may be those of its successor.
+        if (!isRunning()) {
+            return;
+        }
+        var sent = Sent.of(kind, request);
+        getFollower().updateLastRpcSendTime(heartbeat);
+        var answer =
+                parts.peers()
+                        .begin(
+                                getFollower().getPeer().getAddress(),
+                                Calls.APPEND_ENTRIES,
+                                request,
+                                heartbeat
+                                        ? parts.config().timeouts().electionTimeoutMax()
+                                        : WRITE_LIMIT);
+        if (!heartbeat) {
+            lastEntries = answer;
+        }
+        var _ = answer.whenComplete((reply, failure) -> ended(sent, reply, failure));
+    }
+
+    private void install(SnapshotInfo snapshot) throws IOException {
+        new SnapshotTransfer(this, parts.peers(), WRITE_LIMIT).send(snapshot);
+        synchronized (schedule) {
+            getFollower().setSnapshotIndex(snapshot.getIndex());
+            getFollower().setAttemptedToInstallSnapshot();
+            schedule.accepted(Send.ENTRIES);
+        }
+    }
+
+    private void ended(Sent sent, AppendEntriesReplyProto reply, Throwable failure) {
+        try {
+            if (failure != null) {
+                failed(sent.kind(), failure);
+            } else if (isRunning()) {
+                answered(sent, reply);
+            }
+        } catch (RuntimeException e) {
+            LOG.atLevel(isRunning() ? Level.ERROR : Level.DEBUG)
+                    .addKeyValue("peer", getFollowerId())
+                    .setCause(e)
+                    .log("an answer was not taken in");
+        }
+    }
+
+    private void answered(Sent sent, AppendEntriesReplyProto reply) {
+        getFollower().updateLastRpcResponseTime();
+        getFollower().updateLastRespondedAppendEntriesSendTime(sent.at());
+        switch (reply.getResult()) {
+            case SUCCESS -> accepted(sent, reply);
+            case INCONSISTENCY -> rejected(sent, reply.getNextIndex());
+            case NOT_LEADER, UNRECOGNIZED -> {
+                failed(sent.kind(), new IOException("the peer is in term " + reply.getTerm()));
+                onFollowerTerm(reply.getTerm());
+            }
+        }
+        if (sent.kind() == Send.HEARTBEAT) {
+            parts.metrics()
+                    .heartbeatAnswered(
+                            getFollowerId().toString(),
+                            sent.at().elapsedTime().toLong(NANOSECONDS));
+        }
+        getLeaderState().onAppendEntriesReply(this, reply);
+    }
+
+    private void accepted(Sent sent, AppendEntriesReplyProto reply) {
+        FollowerInfo follower = getFollower();
+        // Of what a heartbeat found in the follower's log, only the committed is surely flushed.
+        long matched =
+                sent.kind() == Send.ENTRIES
+                        ? reply.getMatchIndex()
+                        : Math.min(sent.previousIndex(), reply.getFollowerCommit());
+        synchronized (schedule) {
+            if (sent.kind() == Send.ENTRIES) {
+                follower.updateNextIndex(matched + 1);
+            }
+            schedule.accepted(sent.kind());
+        }
+        if (follower.updateMatchIndex(matched)) {
+            getLeaderState().onFollowerSuccessAppendEntries(follower);
+        }
+        getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
+        parts.followers().answered(follower);
+        notifyLogAppender();
+    }
+
+    private void rejected(Sent sent, long asked) {
+        FollowerInfo follower = getFollower();
+        synchronized (schedule) {
+            boolean overtaken =
+                    sent.kind() == Send.HEARTBEAT
+                            && (schedule.isUnderWay(Send.ENTRIES)
+                                    || sent.previousIndex() + 1 != follower.getNextIndex());
+            schedule.rejected(sent.kind(), System.nanoTime());
+            if (!overtaken) {
+                if (asked == 0 && follower.getMatchIndex() > 0) {
+                    parts.followers().lost(follower);
+                }
+                follower.setNextIndex(
+                        lacksAcknowledged(asked, follower.getMatchIndex())
+                                ? asked
+                                : getNextIndexForInconsistency(sent.firstIndex(), asked));
+            }
+        }
+        wakeups.release();
+    }
+
+    private void failed(Send kind, Throwable cause) {
+        parts.followers().failed(getFollowerId(), cause);
+        synchronized (schedule) {
+            schedule.failed(kind, System.nanoTime());
+        }
+        // After a partition TCP would send them again only much later than a new connection does.
+        lastEntries.cancel(false);
+        wakeups.release();
     }
 
     /**
      * Whether a follower asks for entries that it once acknowledged, since its disk lost them. It
      * gets them again; Ratis would go on behind them, and under load for as long as this member
-     * leads. One that asks for the very first has lost everything, its votes too: it gets nothing
-     * until somebody has it removed and added again ({@link Followers#lost}).
+     * leads. One that asks for the very first has lost everything, its votes too: it must be
+     * removed and added again.
      *
      * @param asked the index from which the follower wants entries
      * @param acknowledged the highest index that it has acknowledged to this leader
      */
     static boolean lacksAcknowledged(long asked, long acknowledged) {
         return asked > 0 && asked <= acknowledged;
+    }
+
+    /** Ratis calls this for each news of any follower, four times for an entry. */
+    @Override
+    public void notifyLogAppender() {
+        long logEnd = getRaftLog().getNextIndex();
+        boolean due;
+        synchronized (schedule) {
+            due =
+                    schedule.due(getFollower().getNextIndex() < logEnd, System.nanoTime())
+                            .isPresent();
+        }
+        if (due) {
+            wakeups.release();
+        }
+    }
+
+    @Override
+    public void triggerHeartbeat() {
+        synchronized (schedule) {
+            schedule.wantHeartbeat();
+        }
+        notifyLogAppender();
+    }
+
+    /** Ratis leaves the entries out of a message when this is over; here the schedule decides. */
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+        return WRITE_LIMIT.toMillis();
+    }
+
+    @Override
+    public long getCallId() {
+        return CallId.get();
+    }
+
+    @Override
+    public Comparator<Long> getCallIdComparator() {
+        return CallId.getComparator();
     }
 }

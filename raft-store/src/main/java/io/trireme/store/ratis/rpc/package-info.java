@@ -1,7 +1,8 @@
 /**
- * Ratis' server as this store needs it: its settings ({@link
- * io.trireme.store.ratis.rpc.RaftSettings}), its gRPC with what stands in front of it ({@link
- * io.trireme.store.ratis.rpc.ServedCalls}), and the connections to other members. Most of it is
- * here for what Ratis 3.3.0 does otherwise; each class says what.
+ * Ratis' server on this store's transport: its settings ({@link
+ * io.trireme.store.ratis.rpc.RaftSettings}), what a leader sends ({@link
+ * io.trireme.store.ratis.rpc.StoreLogAppender}), and who answers other members ({@link
+ * io.trireme.store.ratis.rpc.ServedCalls}). Elections, the log, commits and changes of members are
+ * Ratis' own.
  */
 package io.trireme.store.ratis.rpc;

@@ -54,9 +54,6 @@ final class EntryDeliveryTest {
             stopping = true;
             return CompletableFuture.failedFuture(answer);
         }
-
-        @Override
-        public void failed(RaftPeerId peer, Throwable cause) {}
     }
 
     private static void deliver(Throwable firstAnswer) throws Exception {

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -21,6 +22,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
@@ -47,10 +49,11 @@ class GroupCommitTest {
             (RaftServer)
                     Proxy.newProxyInstance(
                             getClass().getClassLoader(),
-                            new Class<?>[] {RaftServer.class},
-                            (_, method, arguments) ->
+                            new Class<?>[] {RaftServer.class, RaftServer.Division.class},
+                            (proxy, method, arguments) ->
                                     switch (method.getName()) {
                                         case "getId" -> SELF;
+                                        case "getDivision" -> proxy;
                                         case "submitClientRequestAsync" ->
                                                 append((RaftClientRequest) arguments[0]);
                                         default -> throw new AssertionError(method.getName());
@@ -59,7 +62,8 @@ class GroupCommitTest {
     private final GroupCommit commits = commits(LIMIT_MILLIS);
     private long calls;
 
-    private record Logged(RaftClientRequest request, CompletableFuture<RaftClientReply> answer) {
+    private record Logged(
+            RaftClientRequest request, CompletableFuture<RaftClientReply> answer, Thread thread) {
         List<Long> sequences() {
             byte[] bytes = request.getMessage().getContent().toByteArray();
             return EntryCodec.decodeEntries(Bytes.wrap(bytes)).stream()
@@ -87,12 +91,11 @@ class GroupCommitTest {
     }
 
     private GroupCommit commits(long limitMillis) {
-        return new GroupCommit(
-                GROUP, ClientId.randomId(), StoreLimits.DEFAULT, limitMillis, now::get);
+        return new GroupCommit(GROUP, StoreLimits.DEFAULT, limitMillis, now::get, Runnable::run);
     }
 
     private CompletableFuture<RaftClientReply> append(RaftClientRequest request) {
-        var logged = new Logged(request, new CompletableFuture<>());
+        var logged = new Logged(request, new CompletableFuture<>(), Thread.currentThread());
         log.add(logged);
         return logged.answer();
     }
@@ -102,21 +105,20 @@ class GroupCommitTest {
     }
 
     private CompletableFuture<RaftClientReply> propose(GroupCommit to, Bytes entry) {
-        return to.submit(server, request(GROUP, RaftClientRequest.writeRequestType(), entry));
+        return to.submit(server, request(GROUP, entry));
     }
 
-    private RaftClientRequest request(RaftGroupId group, RaftClientRequest.Type type, Bytes entry) {
+    private RaftClientRequest request(RaftGroupId group, Bytes entry) {
         return RaftClientRequest.newBuilder()
                 .setClientId(MEMBER)
                 .setServerId(SELF)
                 .setGroupId(group)
                 .setCallId(++calls)
                 .setMessage(Replies.message(entry.array()))
-                .setType(type)
+                .setType(RaftClientRequest.writeRequestType())
                 .build();
     }
 
-    /** Groups but the first are sent by a thread of their own. */
     private Logged awaitLogged(int count) {
         await().until(() -> log.size() == count);
         return log.getLast();
@@ -186,12 +188,19 @@ class GroupCommitTest {
     }
 
     @Test
-    void aRequestOfAnotherGroupIsLeftToRatis() {
-        var write = RaftClientRequest.writeRequestType();
-        var read = RaftClientRequest.readRequestType();
-        assertTrue(commits.takes(request(GROUP, write, Bytes.EMPTY)));
-        assertFalse(commits.takes(request(RaftGroupId.randomId(), write, Bytes.EMPTY)));
-        assertFalse(commits.takes(request(GROUP, read, Bytes.EMPTY)));
+    void aRequestOfAnotherGroupIsRefused() {
+        var request = request(RaftGroupId.randomId(), Bytes.EMPTY);
+
+        assertThrows(GroupMismatchException.class, () -> commits.serve(server, request));
+        assertEquals(List.of(), log);
+    }
+
+    /** Ratis stops a member whose log is appended to by an interrupted thread. */
+    @Test
+    void theLogIsNotAppendedToByTheCallersThread() {
+        var _ = propose(new GroupCommit(GROUP, StoreLimits.DEFAULT, LIMIT_MILLIS), Bytes.EMPTY);
+
+        assertEquals("store-group", awaitLogged(1).thread().getName());
     }
 
     @Test
@@ -211,7 +220,6 @@ class GroupCommitTest {
         assertTrue(waiting.stream().noneMatch(CompletableFuture::isDone));
     }
 
-    /** By a reply, so that Ratis fails nothing else that its member has under way. */
     private static void assertTimedOut(CompletableFuture<RaftClientReply> answer) throws Exception {
         var refusal = answer.get(10, SECONDS).getException();
         assertInstanceOf(TimeoutException.class, refusal.getCause());

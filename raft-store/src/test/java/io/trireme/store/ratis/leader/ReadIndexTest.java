@@ -45,7 +45,6 @@ final class ReadIndexTest {
 
     private static final class Group implements Standings {
         private final List<Asked> asked = new CopyOnWriteArrayList<>();
-        private final List<String> failed = new CopyOnWriteArrayList<>();
         private volatile Optional<String> leader = Optional.of("a");
         private volatile long term = 1;
         private volatile boolean stopping;
@@ -77,11 +76,6 @@ final class ReadIndexTest {
             asked.add(question);
             answer.ifPresent(question.answer()::complete);
             return question.answer();
-        }
-
-        @Override
-        public void failed(String member, Throwable cause) {
-            failed.add(member);
         }
 
         Asked awaitAsked(int count) {
@@ -124,13 +118,11 @@ final class ReadIndexTest {
         group.asked.get(0).answer().complete(leading(1, 7));
         assertEquals(7, read.get(10, SECONDS));
         assertEquals(List.of("a", "c"), asked());
-        assertEquals(List.of(), group.failed);
 
         read = read();
         group.awaitAsked(3).answer().completeExceptionally(new IOException("refused"));
         group.awaitAsked(4).answer().complete(leading(1, 8));
         assertEquals(8, read.get(10, SECONDS));
-        assertEquals(List.of("a"), group.failed);
     }
 
     @Test

@@ -6,18 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.codahale.metrics.MetricRegistry;
+
 import io.trireme.store.ratis.TestGroup;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
-import io.trireme.store.ratis.leader.Followers;
-import io.trireme.store.ratis.leader.GroupCommit;
-import io.trireme.store.ratis.leader.LeaderLoss;
-import io.trireme.store.ratis.leader.LeaderSignal;
-import io.trireme.store.ratis.leader.StandingAnswers;
-import io.trireme.store.ratis.membership.MemberChangeGuard;
+import io.trireme.store.ratis.files.DiskSpace;
+import io.trireme.store.ratis.metrics.StoreMetrics;
 
-import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -86,44 +83,33 @@ final class AppendGuardTest {
         return RaftSettings.properties(config, DataFolder.open(config));
     }
 
-    private RaftServer start(RaftProperties properties) throws IOException {
-        RaftServer guarded = build(properties, new BaseStateMachine());
+    private AppendGuard start(RaftProperties properties) throws IOException {
+        AppendGuard guarded = build(properties, new BaseStateMachine());
         follower.start();
         return guarded;
     }
 
-    private RaftServer build(RaftProperties properties, StateMachine stateMachine)
+    private AppendGuard build(RaftProperties properties, StateMachine stateMachine)
             throws IOException {
-        var followers = new Followers(config.timeouts().electionTimeoutMin());
-        var leaderLoss = new LeaderLoss(config, new LeaderSignal());
-        Parameters parameters =
-                RaftSettings.parameters(config.tls(), leaderLoss, new LateConnections());
-        var changes = new MemberChangeGuard();
-        var commits =
-                new GroupCommit(
-                        group.getGroupId(), ClientId.randomId(), config.limits(), LIMIT_MILLIS);
-        var desks =
-                new ServedCalls.Desks(
-                        commits, new StandingAnswers(group.getGroupId(), followers), changes);
-        StoreRpcType.hook(parameters, followers, new PeerLinks(group.getPeers()), desks);
+        var metrics = new StoreMetrics(new MetricRegistry(), () -> 0, () -> new DiskSpace(0, 0));
         follower =
                 RaftServer.newBuilder()
                         .setServerId(RaftPeerId.valueOf(config.self()))
                         .setGroup(group)
                         .setProperties(properties)
-                        .setParameters(parameters)
+                        .setParameters(RpcParts.of(config, metrics).parameters())
                         .setOption(RaftStorage.StartupOption.FORMAT)
                         .setStateMachine(stateMachine)
                         .build();
-        return ServedCalls.of(follower, new AppendGuard(follower, LIMIT_MILLIS), desks);
+        return new AppendGuard(follower, LIMIT_MILLIS);
     }
 
     @Test
     void entriesSentAgainAreAcknowledgedWhenTheLogHoldsThem() throws Exception {
-        RaftServer guarded = start(properties());
+        AppendGuard guarded = start(properties());
         occupyCommonPool();
-        var first = guarded.appendEntriesAsync(entries(1, 1));
-        var longer = guarded.appendEntriesAsync(entries(1, 2));
+        var first = guarded.appendEntries(entries(1, 1));
+        var longer = guarded.appendEntries(entries(1, 2));
         goOn.countDown();
         assertEquals(1, success(first).getMatchIndex());
         assertEquals(2, success(longer).getMatchIndex());
@@ -133,10 +119,10 @@ final class AppendGuardTest {
 
     @Test
     void entriesOfALaterTermTakeThePlaceOfThoseThatWait() throws Exception {
-        RaftServer guarded = start(properties());
+        AppendGuard guarded = start(properties());
         occupyCommonPool();
-        var _ = guarded.appendEntriesAsync(entries(1, 1));
-        var later = guarded.appendEntriesAsync(entries(2, 4));
+        var _ = guarded.appendEntries(entries(1, 1));
+        var later = guarded.appendEntries(entries(2, 4));
         goOn.countDown();
         assertEquals(4, success(later).getMatchIndex());
         assertEquals(TermIndex.valueOf(2, 0), log().getTermIndex(0));
@@ -149,11 +135,11 @@ final class AppendGuardTest {
     void whatRatisAcknowledgesWithoutHavingItIsRefused() throws Exception {
         var properties = properties();
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, true);
-        RaftServer guarded = start(properties);
+        AppendGuard guarded = start(properties);
         occupyCommonPool();
-        var first = guarded.appendEntriesAsync(entries(1, 1));
+        var first = guarded.appendEntries(entries(1, 1));
         var bare = follower.appendEntriesAsync(entries(1, 2));
-        var longer = guarded.appendEntriesAsync(entries(1, 2));
+        var longer = guarded.appendEntries(entries(1, 2));
         goOn.countDown();
         success(first);
         assertEquals(2, success(bare).getMatchIndex());
@@ -178,7 +164,7 @@ final class AppendGuardTest {
                         }
                     }
                 };
-        RaftServer guarded = build(properties(), opening);
+        AppendGuard guarded = build(properties(), opening);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var started = threads.submit(this::startFollower);
             var info = follower.getDivision(group.getGroupId()).getInfo();
@@ -186,12 +172,12 @@ final class AppendGuardTest {
             var refused =
                     assertThrows(
                             ServerNotReadyException.class,
-                            () -> guarded.appendEntriesAsync(entries(1, 1)));
+                            () -> guarded.appendEntries(entries(1, 1)));
             assertTrue(refused.getMessage().endsWith(" is still starting"), refused::getMessage);
             goOn.countDown();
             started.get();
         }
-        assertEquals(1, success(guarded.appendEntriesAsync(entries(1, 1))).getMatchIndex());
+        assertEquals(1, success(guarded.appendEntries(entries(1, 1))).getMatchIndex());
     }
 
     private Void startFollower() throws IOException {

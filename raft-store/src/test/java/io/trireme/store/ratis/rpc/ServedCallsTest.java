@@ -1,57 +1,131 @@
 package io.trireme.store.ratis.rpc;
 
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.codahale.metrics.MetricRegistry;
+
+import io.trireme.store.ratis.TestGroup;
 import io.trireme.store.ratis.config.StoreLimits;
-import io.trireme.store.ratis.leader.Followers;
-import io.trireme.store.ratis.leader.GroupCommit;
-import io.trireme.store.ratis.leader.StandingAnswers;
-import io.trireme.store.ratis.membership.MemberChangeGuard;
+import io.trireme.store.ratis.files.DiskSpace;
+import io.trireme.store.ratis.metrics.StoreMetrics;
+import io.trireme.store.ratis.transport.Call;
+import io.trireme.store.ratis.transport.Calls;
 
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupListRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ServerImplUtils;
+import org.apache.ratis.util.NetUtils;
+import org.apache.ratis.util.ProtoUtils;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 
 /** What other members reach of a leader that this test makes up. */
 class ServedCallsTest {
     private static final RaftPeer A = peer("a", "a:1");
     private static final RaftPeer B = peer("b", "b:1");
 
+    private RpcParts parts;
+    private RaftGroupId group;
+    private StoreServerRpc rpc;
+
     private static RaftPeer peer(String id, String address) {
         return RaftPeer.newBuilder().setId(id).setAddress(address).build();
     }
 
-    /** The leader itself would take the change, and so fail otherwise. */
-    @Test
-    void aChangeThatWasPlannedOnOtherMembersIsRefused() throws Exception {
+    @BeforeEach
+    void listen(@TempDir Path folder) throws IOException {
         var members =
                 ServerImplUtils.newRaftConfiguration(
                         List.of(A, B), List.of(), 0, List.of(), List.of());
         var division = fake(RaftServer.Division.class, Map.of("getRaftConf", members));
-        RaftServer leader = fake(RaftServer.class, Map.of("getDivision", division));
-        var group = RaftGroupId.randomId();
-        RaftServer served =
-                ServedCalls.of(
-                        leader,
-                        new AppendGuard(leader, 500),
-                        new ServedCalls.Desks(
-                                new GroupCommit(
-                                        group, ClientId.randomId(), StoreLimits.DEFAULT, 500),
-                                new StandingAnswers(group, new Followers(Duration.ofSeconds(1))),
-                                new MemberChangeGuard()));
+        var peers = new TestGroup(folder, StoreLimits.DEFAULT, 1);
+        parts =
+                RpcParts.of(
+                        peers.config(peers.ids().getFirst()),
+                        new StoreMetrics(new MetricRegistry(), () -> 0, () -> new DiskSpace(0, 0)));
+        group = RaftSettings.groupId(parts.config());
+        rpc =
+                new StoreServerRpc(
+                        fake(RaftServer.class, Map.of("getDivision", division, "getId", A.getId())),
+                        parts);
+        rpc.start();
+    }
+
+    @AfterEach
+    void close() {
+        rpc.close();
+    }
+
+    private <Q, R> R call(Call<Q, R> call, Q request) throws IOException {
+        return parts.peers()
+                .call(
+                        NetUtils.address2String(rpc.getInetSocketAddress()),
+                        call,
+                        request,
+                        Duration.ofSeconds(30));
+    }
+
+    @Test
+    void whatCountsForAMajorityIsRefusedIfItIsMeantForAnotherMember() {
+        var head =
+                RaftRpcRequestProto.newBuilder()
+                        .setReplyId(B.getId().toByteString())
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group))
+                        .build();
+        List<Executable> calls =
+                List.of(
+                        () -> call(Calls.STANDING, head),
+                        () ->
+                                call(
+                                        Calls.REQUEST_VOTE,
+                                        RequestVoteRequestProto.newBuilder()
+                                                .setServerRequest(head)
+                                                .build()),
+                        () ->
+                                call(
+                                        Calls.APPEND_ENTRIES,
+                                        AppendEntriesRequestProto.newBuilder()
+                                                .setServerRequest(head)
+                                                .build()));
+
+        for (Executable one : calls) {
+            assertEquals(
+                    "IOException: this is member a, not b",
+                    assertThrows(IOException.class, one).getMessage());
+        }
+    }
+
+    @Test
+    void aServerOfAnotherClusterIsToldThisOnesGroup() throws IOException {
+        var request =
+                new GroupListRequest(ClientId.randomId(), A.getId(), RaftGroupId.randomId(), 1);
+
+        assertEquals(List.of(group), call(Calls.LIST_GROUPS, request).getGroupIds());
+    }
+
+    /** The leader itself would take the change, and so fail otherwise. */
+    @Test
+    void aChangeThatWasPlannedOnOtherMembersIsRefused() {
         var change =
                 new SetConfigurationRequest(
                         ClientId.randomId(),
@@ -65,9 +139,8 @@ class ServedCallsTest {
                                 .setServersInNewConf(List.of(A))
                                 .setListenersInNewConf(List.of())
                                 .build());
-        var refused =
-                assertThrows(CompletionException.class, served.setConfigurationAsync(change)::join);
-        assertInstanceOf(SetConfigurationException.class, refused.getCause());
+        var refused = assertThrows(IOException.class, () -> call(Calls.CHANGE_MEMBERS, change));
+        assertTrue(refused.getMessage().startsWith("SetConfigurationException"), refused::toString);
     }
 
     /** Answers methods by their names. */

@@ -1,4 +1,4 @@
-package io.trireme.store.ratis.leader;
+package io.trireme.store.ratis.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

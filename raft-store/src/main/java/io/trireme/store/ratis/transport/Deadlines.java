@@ -1,4 +1,4 @@
-package io.trireme.store.ratis.leader;
+package io.trireme.store.ratis.transport;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
  * that waits, wakes a timer's thread whenever it is set, which costs a write as much as a message
  * does. These are looked through together, and so end a future by up to {@link #TICK_MILLIS} late.
  */
-final class Deadlines {
+public final class Deadlines {
     private static final long TICK_MILLIS = 100;
 
     private static final Timer TIMER =
@@ -32,7 +32,7 @@ final class Deadlines {
      *
      * @return the future
      */
-    static <T> CompletableFuture<T> limit(CompletableFuture<T> future, long nanos) {
+    public static <T> CompletableFuture<T> limit(CompletableFuture<T> future, long nanos) {
         if (!future.isDone()) {
             Timeout timeout =
                     TIMER.newTimeout(

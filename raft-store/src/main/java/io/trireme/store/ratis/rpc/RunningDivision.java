@@ -1,0 +1,25 @@
+package io.trireme.store.ratis.rpc;
+
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle.State;
+
+import java.io.IOException;
+
+/** Keeps calls away from a member that starts, for each of which Ratis would log an error. */
+final class RunningDivision {
+    private RunningDivision() {}
+
+    /**
+     * @throws IOException if the server is not in that group, or still reads its log
+     */
+    static RaftServer.Division require(RaftServer server, RaftGroupId group) throws IOException {
+        RaftServer.Division division = server.getDivision(group);
+        State state = division.getInfo().getLifeCycleState();
+        if (state == State.NEW || state == State.STARTING) {
+            throw new ServerNotReadyException(division.getMemberId() + " is still starting");
+        }
+        return division;
+    }
+}

@@ -1,0 +1,40 @@
+package io.trireme.store.ratis.transport;
+
+import io.trireme.store.Bytes;
+
+import java.io.IOException;
+import java.util.function.Function;
+
+/**
+ * Something that one member can ask of another.
+ *
+ * @param kind tells it from other calls on the wire, 1 to 254; never given to another
+ */
+public record Call<Q, A>(int kind, Codec<Q> request, Codec<A> reply) {
+    public Call {
+        if (kind <= Frame.REPLY || kind >= Frame.FAILURE) {
+            throw new IllegalArgumentException("kind " + kind);
+        }
+    }
+
+    /** Between a message and its bytes. */
+    public record Codec<T>(Function<T, byte[]> encoder, Decoder<T> decoder) {
+        /** For what is sent as a {@code T}. */
+        public <U> Codec<U> map(Function<U, T> to, Function<T, U> from) {
+            return new Codec<>(to.andThen(encoder), bytes -> from.apply(decoder.decode(bytes)));
+        }
+
+        Frame encode(int kind, T message) {
+            return new Frame(kind, Bytes.wrap(encoder.apply(message)));
+        }
+
+        T decode(Frame frame) throws IOException {
+            return decoder.decode(frame.body().array());
+        }
+    }
+
+    /** Reads a message; the bytes are its own from then on. */
+    public interface Decoder<T> {
+        T decode(byte[] bytes) throws IOException;
+    }
+}

@@ -1,0 +1,136 @@
+package io.trireme.store.ratis.transport;
+
+import io.trireme.store.ratis.files.Closing;
+
+import jdk.net.ExtendedSocketOptions;
+
+import org.apache.ratis.util.NetUtils;
+import org.apache.ratis.util.function.CheckedRunnable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+import javax.net.ssl.SSLSocket;
+
+/** One end of a connection. One thread opens it and reads; any may send or close. */
+final class Connection implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+    /** Long enough for TCP's second try, and short, since its later ones come ever more rarely. */
+    private static final Duration CONNECT_LIMIT = Duration.ofMillis(1_500);
+
+    /** The first handshake of a process runs in cold code, beside all else that starts. */
+    private static final Duration HANDSHAKE_LIMIT = Duration.ofSeconds(10);
+
+    /** A connection whose other machine is gone ends after four times this. */
+    private static final int KEEPALIVE_SECONDS = 10;
+
+    private static final int KEEPALIVE_PROBES = 3;
+
+    private final Socket socket;
+    private final int bodyBytesMax;
+    private SSLSocket secure;
+
+    /** A body up to this size fits into the socket's empty buffer with room to spare. */
+    private int shortBytesMax;
+
+    Connection(Socket socket, int bodyBytesMax) {
+        this.socket = socket;
+        this.bodyBytesMax = bodyBytesMax;
+    }
+
+    /**
+     * @param address {@code HOST:PORT}; a name is looked up each time
+     */
+    void dial(String address, PeerTls tls) throws IOException {
+        InetSocketAddress target = NetUtils.createSocketAddr(address);
+        within(CONNECT_LIMIT, "connection", () -> socket.connect(target));
+        configure();
+        within(
+                HANDSHAKE_LIMIT,
+                "handshake",
+                () -> secure = tls.handshakeAsClient(socket, target.getHostString()));
+    }
+
+    void accept(PeerTls tls) throws IOException {
+        configure();
+        within(HANDSHAKE_LIMIT, "handshake", () -> secure = tls.handshakeAsServer(socket));
+    }
+
+    private void configure() throws IOException {
+        socket.setTcpNoDelay(true);
+        socket.setKeepAlive(true);
+        socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
+        socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_SECONDS);
+        socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEPALIVE_PROBES);
+        shortBytesMax = socket.getSendBufferSize() / 2;
+    }
+
+    /** A socket's own timeout is for each read, so who sends a byte now and then never meets it. */
+    private void within(Duration limit, String what, CheckedRunnable<IOException> step)
+            throws IOException {
+        var done = Deadlines.limit(new CompletableFuture<Void>(), limit.toNanos());
+        closeOnFailure(done);
+        try {
+            step.run();
+        } catch (IOException e) {
+            throw done.isDone()
+                    ? new SocketTimeoutException("no %s in %d ms".formatted(what, limit.toMillis()))
+                    : e;
+        } finally {
+            done.complete(null);
+        }
+    }
+
+    private void closeOnFailure(CompletableFuture<?> future) {
+        var _ =
+                future.whenComplete(
+                        (_, failure) -> {
+                            if (failure != null) {
+                                close();
+                            }
+                        });
+    }
+
+    Frame read() throws IOException {
+        return Frame.read(secure.getInputStream(), bodyBytesMax);
+    }
+
+    /**
+     * Never waits for the peer, provided that it has read the frame before. A write that fails
+     * closes the connection, of which its reader learns.
+     */
+    void send(Frame frame) {
+        if (frame.body().sizeBytes() <= shortBytesMax) {
+            write(frame);
+        } else {
+            Thread.ofPlatform().daemon().name("store-peer-write").start(() -> write(frame));
+        }
+    }
+
+    private void write(Frame frame) {
+        try {
+            secure.getOutputStream().write(frame.encode());
+        } catch (IOException e) {
+            LOG.atDebug().addKeyValue("peer", this).setCause(e).log("a message was not sent");
+            close();
+        }
+    }
+
+    /** Without TLS's farewell, which would wait for a write that is stuck. */
+    @Override
+    public void close() {
+        Closing.logged(socket);
+    }
+
+    @Override
+    public String toString() {
+        return String.valueOf(socket.getRemoteSocketAddress());
+    }
+}

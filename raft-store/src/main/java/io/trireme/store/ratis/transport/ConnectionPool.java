@@ -1,0 +1,166 @@
+package io.trireme.store.ratis.transport;
+
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.net.Proxy;
+import java.net.Socket;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The connections to one address. A call takes one that is idle, or else waits for the first that
+ * is free or new. One is opened at a time, whatever becomes of the call that it was begun for.
+ */
+final class ConnectionPool implements AutoCloseable {
+    /** A member has four or five calls to another under way; more only while that is silent. */
+    static final int CONNECTIONS_MAX = 16;
+
+    static final int WAITING_MAX = 256;
+
+    private final String address;
+    private final PeerTls tls;
+    private final int bodyBytesMax;
+
+    /** Each is idle, busy, being opened, or closed and its thread about to see that. */
+    private final Set<Connection> all = new HashSet<>();
+
+    private final ArrayDeque<Connection> idle = new ArrayDeque<>();
+    private final Map<Connection, Exchange> busy = new HashMap<>();
+    private final ArrayDeque<Exchange> waiting = new ArrayDeque<>();
+    private Connection opening;
+    private boolean closed;
+
+    private record Exchange(Frame request, CompletableFuture<Frame> answer) {
+        boolean isOver() {
+            return answer.isDone();
+        }
+    }
+
+    ConnectionPool(String address, PeerTls tls, int bodyBytesMax) {
+        this.address = address;
+        this.tls = tls;
+        this.bodyBytesMax = bodyBytesMax;
+    }
+
+    /** Who fails the future gives the call up: it is not sent, or its connection is closed. */
+    CompletableFuture<Frame> call(Frame request) {
+        var exchange = new Exchange(request, new CompletableFuture<>());
+        synchronized (this) {
+            if (closed) {
+                return CompletableFuture.failedFuture(new IOException("this member is stopping"));
+            }
+            waiting.removeIf(Exchange::isOver);
+            if (waiting.size() >= WAITING_MAX) {
+                return CompletableFuture.failedFuture(
+                        new IOException("%d calls wait for %s".formatted(WAITING_MAX, address)));
+            }
+            waiting.add(exchange);
+        }
+        sendNext();
+        return exchange.answer();
+    }
+
+    /** To be called for each call that comes, and each connection that is free or gone. */
+    private void sendNext() {
+        Exchange exchange;
+        Connection connection;
+        synchronized (this) {
+            waiting.removeIf(Exchange::isOver);
+            if (waiting.size() > idle.size()) {
+                openAnother();
+            }
+            if (waiting.isEmpty() || idle.isEmpty()) {
+                return;
+            }
+            exchange = waiting.remove();
+            connection = idle.pop();
+            busy.put(connection, exchange);
+        }
+        var _ =
+                exchange.answer()
+                        .whenComplete(
+                                (_, failure) -> {
+                                    if (failure != null && abandon(connection, exchange)) {
+                                        connection.close();
+                                    }
+                                });
+        connection.send(exchange.request());
+    }
+
+    /** Whether the connection still carried the call; then no other call will get it. */
+    private synchronized boolean abandon(Connection connection, Exchange exchange) {
+        return busy.remove(connection, exchange);
+    }
+
+    private void openAnother() {
+        if (opening == null && !closed && all.size() < CONNECTIONS_MAX) {
+            var connection = new Connection(new Socket(Proxy.NO_PROXY), bodyBytesMax);
+            Thread.ofPlatform().daemon().name("store-to-" + address).start(() -> run(connection));
+            opening = connection;
+            all.add(connection);
+        }
+    }
+
+    private void run(Connection connection) {
+        try (connection) {
+            connection.dial(address, tls);
+            opened(connection);
+            sendNext();
+            while (true) {
+                Frame answer = connection.read();
+                Exchange exchange = release(connection);
+                sendNext();
+                exchange.answer().complete(answer);
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            forget(connection).forEach(exchange -> exchange.answer().completeExceptionally(e));
+            sendNext();
+        }
+    }
+
+    private synchronized void opened(Connection connection) {
+        opening = null;
+        idle.push(connection);
+    }
+
+    private synchronized Exchange release(Connection connection) throws ProtocolException {
+        Exchange exchange = busy.remove(connection);
+        if (exchange == null) {
+            throw new ProtocolException(address + " sent an answer for which nobody waits");
+        }
+        idle.push(connection);
+        return exchange;
+    }
+
+    /** Returns the calls that fail with a connection: if it never stood, all that wait. */
+    private synchronized List<Exchange> forget(Connection connection) {
+        all.remove(connection);
+        idle.remove(connection);
+        List<Exchange> failed = new ArrayList<>();
+        Optional.ofNullable(busy.remove(connection)).ifPresent(failed::add);
+        if (connection.equals(opening) || closed) {
+            opening = null;
+            failed.addAll(waiting);
+            waiting.clear();
+        }
+        return failed;
+    }
+
+    /** Fails the calls that wait or are under way. */
+    @Override
+    public void close() {
+        List<Connection> open;
+        synchronized (this) {
+            closed = true;
+            open = List.copyOf(all);
+        }
+        open.forEach(Connection::close);
+    }
+}
