@@ -67,6 +67,9 @@ final class Sessions {
         if (sequence <= sequenceMax - WINDOW || (session.isEmpty() && sequence > WINDOW)) {
             return new Expired();
         }
+        if (sequence > sequenceMax) {
+            return new Fresh();
+        }
         return rows.find(RowKeys.reply(client, sequence)).<Look>map(Known::new).orElse(new Fresh());
     }
 

@@ -68,6 +68,9 @@ public final class EtcdServer implements AutoCloseable {
                     NettyServerBuilder.forAddress(config.bind())
                             .sslContext(sslContext(config.tls()))
                             .executor(calls)
+                            // A window that adapts itself is measured by a ping for nearly each
+                            // call.
+                            .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                             .maxInboundMessageSize(config.limits().messageBytesMax())
                             .maxConcurrentCallsPerConnection(
                                     config.limits().callsPerConnectionMax())

@@ -19,9 +19,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /**
  * Tells followers how far the log is committed, and the operator which of them is silent.
  *
- * <p>Ratis sends the commit index with the next entries, or else with the next heartbeat, half an
- * election timeout later; until then a follower's reads and watches would lag. So it is sent at
- * once; but while entry follows entry, and nobody reads, it is left to go with the next, since a
+ * <p>Ratis sends the commit index with the next entries, or else with the next heartbeat, a quarter
+ * of an election timeout later; until then a follower's reads and watches would lag. So it is sent
+ * at once; but while entry follows entry, and nobody reads, it is left to go with the next, since a
  * message of its own to each follower costs as much as an entry does.
  */
 public final class Followers {

@@ -12,6 +12,7 @@ import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.leader.LeaderChannel;
 import io.trireme.store.ratis.membership.MemberChange.Denied;
 import io.trireme.store.ratis.membership.MemberChange.Next;
+import io.trireme.store.ratis.transport.LearnerLagsException;
 
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;

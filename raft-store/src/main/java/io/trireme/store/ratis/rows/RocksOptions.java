@@ -27,6 +27,9 @@ final class RocksOptions implements AutoCloseable {
      */
     private static final long WRITTEN_BYTES_PER_SECOND = 128 << 20;
 
+    /** Of a write buffer, for a filter: most rows that are looked for are not in it. */
+    private static final double WRITE_BUFFER_FILTER_RATIO = 0.01;
+
     /** A write waits when all are full; most of the time one or two are there. */
     private static final int WRITE_BUFFERS_MAX = 4;
 
@@ -60,6 +63,8 @@ final class RocksOptions implements AutoCloseable {
                 .setBytesPerSync(SYNC_BYTES)
                 .setStrictBytesPerSync(true)
                 .setWriteBufferSize(limits.writeBufferBytes())
+                .setMemtableWholeKeyFiltering(true)
+                .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_FILTER_RATIO)
                 .setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(table())

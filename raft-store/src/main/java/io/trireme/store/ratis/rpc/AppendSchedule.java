@@ -1,6 +1,7 @@
 package io.trireme.store.ratis.rpc;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.util.EnumSet;
 import java.util.Optional;
@@ -16,6 +17,9 @@ import java.util.Set;
 final class AppendSchedule {
     /** A follower that is down is tried so often, and so found soon when it is back. */
     static final long RETRY_NANOS = MILLISECONDS.toNanos(100);
+
+    /** For one that answers heartbeats and takes no entries, as with a full disk. */
+    static final long ENTRIES_RETRY_NANOS_MAX = SECONDS.toNanos(5);
 
     /** So many steps to find where two logs part are made without a pause. */
     static final int QUICK_REJECTIONS = 16;
@@ -33,11 +37,14 @@ final class AppendSchedule {
     private boolean heartbeatWanted = true;
     private boolean probing;
     private int rejections;
+    private long entriesPausedUntil;
+    private long entriesPauseNanos = RETRY_NANOS;
 
     AppendSchedule(long heartbeatNanos, long now) {
         this.heartbeatNanos = heartbeatNanos;
         this.sentAt = now;
         this.pausedUntil = now;
+        this.entriesPausedUntil = now;
     }
 
     /**
@@ -47,7 +54,10 @@ final class AppendSchedule {
         if (now - pausedUntil < 0) {
             return Optional.empty();
         }
-        if (lacksEntries && !probing && !underWay.contains(Send.ENTRIES)) {
+        if (lacksEntries
+                && !probing
+                && !underWay.contains(Send.ENTRIES)
+                && now - entriesPausedUntil >= 0) {
             return Optional.of(Send.ENTRIES);
         }
         boolean beats = heartbeatWanted || probing || now - sentAt >= heartbeatNanos;
@@ -87,6 +97,7 @@ final class AppendSchedule {
         heartbeatWanted = false;
         if (message == Send.ENTRIES) {
             rejections = 0;
+            entriesPauseNanos = RETRY_NANOS;
         }
     }
 
@@ -105,5 +116,9 @@ final class AppendSchedule {
         underWay.remove(message);
         probing = true;
         pausedUntil = now + RETRY_NANOS;
+        if (message == Send.ENTRIES) {
+            entriesPausedUntil = now + entriesPauseNanos;
+            entriesPauseNanos = Math.min(2 * entriesPauseNanos, ENTRIES_RETRY_NANOS_MAX);
+        }
     }
 }

@@ -132,7 +132,6 @@ public final class RaftSettings {
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, buffer);
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf(32 * MEBI));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, entry);
-        RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, 64);
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(32 * MEBI));
         RaftServerConfigKeys.Write.setElementLimit(properties, 1_024);
     }

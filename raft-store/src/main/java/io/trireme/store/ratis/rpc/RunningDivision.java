@@ -3,7 +3,6 @@ package io.trireme.store.ratis.rpc;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.util.LifeCycle.State;
 
 import java.io.IOException;
 
@@ -16,8 +15,8 @@ final class RunningDivision {
      */
     static RaftServer.Division require(RaftServer server, RaftGroupId group) throws IOException {
         RaftServer.Division division = server.getDivision(group);
-        State state = division.getInfo().getLifeCycleState();
-        if (state == State.NEW || state == State.STARTING) {
+        // Not by its state: one whose log does not name it yet is STARTING until entries come.
+        if (division.getInfo().getCurrentRole() == null) {
             throw new ServerNotReadyException(division.getMemberId() + " is still starting");
         }
         return division;

@@ -1,6 +1,7 @@
 package io.trireme.store.ratis.rpc;
 
-import io.trireme.store.ratis.rows.Pace;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerClient;
 
@@ -14,9 +15,16 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 
 /** Sends a snapshot to a follower, one chunk after the other, so that only one is in memory. */
 final class SnapshotTransfer {
+    /**
+     * After a chunk, disk and processors are left to clients for as long as it took; but chunks
+     * stand in for heartbeats.
+     */
+    private static final long PAUSE_NANOS_MAX = MILLISECONDS.toNanos(100);
+
     private final LogAppender appender;
     private final PeerClient peers;
     private final Duration chunkLimit;
@@ -33,10 +41,9 @@ final class SnapshotTransfer {
      * @throws IOException if it refuses or does not answer; the next transfer begins anew
      */
     void send(SnapshotInfo snapshot) throws IOException {
-        var pace = new Pace(1);
         for (var chunk :
                 appender.newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)) {
-            pace.nextStep();
+            long begun = System.nanoTime();
             InstallSnapshotReplyProto reply = send(chunk);
             if (reply.getResult() == InstallSnapshotResult.ALREADY_INSTALLED) {
                 break;
@@ -45,6 +52,7 @@ final class SnapshotTransfer {
                 appender.onFollowerTerm(reply.getTerm());
                 throw new IOException("the snapshot was refused: " + reply.getResult());
             }
+            LockSupport.parkNanos(Math.min(System.nanoTime() - begun, PAUSE_NANOS_MAX));
         }
     }
 

@@ -7,11 +7,13 @@ import io.trireme.store.ratis.transport.Calls;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.Timestamp;
@@ -22,6 +24,7 @@ import org.slf4j.event.Level;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -37,7 +40,7 @@ final class StoreLogAppender extends LogAppenderBase {
     private static final Logger LOG = LoggerFactory.getLogger(StoreLogAppender.class);
     private static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 4;
 
-    /** For what a follower writes to its disk. That it is gone, heartbeats tell much sooner. */
+    /** For what a follower writes to its disk; entries are given up sooner if a heartbeat fails. */
     private static final Duration WRITE_LIMIT = Duration.ofSeconds(30);
 
     private final RpcParts parts;
@@ -120,11 +123,7 @@ final class StoreLogAppender extends LogAppenderBase {
 
     private void append(Send kind) throws IOException {
         boolean heartbeat = kind == Send.HEARTBEAT;
-        AppendEntriesRequestProto request =
-                newAppendEntriesRequest(CallId.getAndIncrement(), heartbeat);
-        if (request == null) {
-            throw new IOException("the log has no entry " + getFollower().getNextIndex());
-        }
+        AppendEntriesRequestProto request = request(heartbeat);
         // Entries that were read after this member was deposed may be those of its successor.
         if (!isRunning()) {
             return;
@@ -144,6 +143,25 @@ final class StoreLogAppender extends LogAppenderBase {
             lastEntries = answer;
         }
         var _ = answer.whenComplete((reply, failure) -> ended(sent, reply, failure));
+    }
+
+    private AppendEntriesRequestProto request(boolean heartbeat) throws IOException {
+        long next = getFollower().getNextIndex();
+        TermIndex previous = getPrevious(next);
+        List<LogEntryProto> entries = List.of();
+        if (!heartbeat) {
+            // Only at the start, or behind a snapshot that it was sent, is there nothing to
+            // compare.
+            if (previous == null && next > 0 && next != getFollower().getSnapshotIndex() + 1) {
+                throw new IOException("the log has no entry before " + next);
+            }
+            entries =
+                    EntryBatch.read(
+                            getRaftLog()::get, next, parts.config().limits().entryBytesMax());
+        }
+        return getLeaderState()
+                .newAppendEntriesRequestProto(
+                        getFollower(), entries, previous, CallId.getAndIncrement());
     }
 
     private void install(SnapshotInfo snapshot) throws IOException {
@@ -192,7 +210,7 @@ final class StoreLogAppender extends LogAppenderBase {
 
     private void accepted(Sent sent, AppendEntriesReplyProto reply) {
         FollowerInfo follower = getFollower();
-        // Of what a heartbeat found in the follower's log, only the committed is surely flushed.
+        // What a heartbeat finds may not be flushed, so it counts only where that decides nothing.
         long matched =
                 sent.kind() == Send.ENTRIES
                         ? reply.getMatchIndex()
@@ -276,12 +294,6 @@ final class StoreLogAppender extends LogAppenderBase {
             schedule.wantHeartbeat();
         }
         notifyLogAppender();
-    }
-
-    /** Ratis leaves the entries out of a message when this is over; here the schedule decides. */
-    @Override
-    public long getHeartbeatWaitTimeMs() {
-        return WRITE_LIMIT.toMillis();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.trireme.store.ratis.files.Closing;
 
 import jdk.net.ExtendedSocketOptions;
 
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.util.NetUtils;
 import org.apache.ratis.util.function.CheckedRunnable;
 import org.slf4j.Logger;
@@ -15,6 +16,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 import javax.net.ssl.SSLSocket;
 
@@ -50,17 +52,20 @@ final class Connection implements AutoCloseable {
      */
     void dial(String address, PeerTls tls) throws IOException {
         InetSocketAddress target = NetUtils.createSocketAddr(address);
-        within(CONNECT_LIMIT, "connection", () -> socket.connect(target));
+        within(CONNECT_LIMIT, SocketTimeoutException::new, () -> socket.connect(target));
         configure();
         within(
                 HANDSHAKE_LIMIT,
-                "handshake",
+                TimeoutIOException::new,
                 () -> secure = tls.handshakeAsClient(socket, target.getHostString()));
     }
 
     void accept(PeerTls tls) throws IOException {
         configure();
-        within(HANDSHAKE_LIMIT, "handshake", () -> secure = tls.handshakeAsServer(socket));
+        within(
+                HANDSHAKE_LIMIT,
+                TimeoutIOException::new,
+                () -> secure = tls.handshakeAsServer(socket));
     }
 
     private void configure() throws IOException {
@@ -73,7 +78,8 @@ final class Connection implements AutoCloseable {
     }
 
     /** A socket's own timeout is for each read, so who sends a byte now and then never meets it. */
-    private void within(Duration limit, String what, CheckedRunnable<IOException> step)
+    private void within(
+            Duration limit, Function<String, IOException> late, CheckedRunnable<IOException> step)
             throws IOException {
         var done = Deadlines.limit(new CompletableFuture<Void>(), limit.toNanos());
         closeOnFailure(done);
@@ -81,7 +87,7 @@ final class Connection implements AutoCloseable {
             step.run();
         } catch (IOException e) {
             throw done.isDone()
-                    ? new SocketTimeoutException("no %s in %d ms".formatted(what, limit.toMillis()))
+                    ? late.apply("not connected in %d ms".formatted(limit.toMillis()))
                     : e;
         } finally {
             done.complete(null);

@@ -87,16 +87,25 @@ final class ConnectionPool implements AutoCloseable {
                 exchange.answer()
                         .whenComplete(
                                 (_, failure) -> {
-                                    if (failure != null && abandon(connection, exchange)) {
-                                        connection.close();
+                                    if (failure != null) {
+                                        abandon(connection, exchange).forEach(Connection::close);
                                     }
                                 });
         connection.send(exchange.request());
     }
 
-    /** Whether the connection still carried the call; then no other call will get it. */
-    private synchronized boolean abandon(Connection connection, Exchange exchange) {
-        return busy.remove(connection, exchange);
+    /**
+     * Returns what is to be closed since a call was given up: its connection, and the idle ones,
+     * each of which may else cost another call all its time.
+     */
+    private synchronized List<Connection> abandon(Connection connection, Exchange exchange) {
+        if (!busy.remove(connection, exchange)) {
+            return List.of();
+        }
+        List<Connection> suspect = new ArrayList<>(idle);
+        idle.clear();
+        suspect.add(connection);
+        return suspect;
     }
 
     private void openAnother() {

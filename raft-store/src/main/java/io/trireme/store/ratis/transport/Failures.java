@@ -21,9 +21,12 @@ final class Failures {
     /** Those that callers tell apart; any other arrives as an {@link IOException}. */
     private static final Map<String, Function<String, IOException>> TYPES =
             Map.of(
-                    GroupMismatchException.class.getSimpleName(), GroupMismatchException::new,
+                    LearnerLagsException.class.getSimpleName(),
+                    LearnerLagsException::new,
+                    GroupMismatchException.class.getSimpleName(),
+                    GroupMismatchException::new,
                     ReconfigurationTimeoutException.class.getSimpleName(),
-                            ReconfigurationTimeoutException::new);
+                    ReconfigurationTimeoutException::new);
 
     private Failures() {}
 

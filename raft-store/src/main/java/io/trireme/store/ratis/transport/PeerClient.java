@@ -1,9 +1,9 @@
 package io.trireme.store.ratis.transport;
 
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.util.IOUtils;
 
 import java.io.IOException;
-import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +54,7 @@ public final class PeerClient implements AutoCloseable {
     /**
      * As {@link #begin}, and waits for the answer.
      *
-     * @throws SocketTimeoutException after the limit
+     * @throws TimeoutIOException after the limit
      */
     public <Q, A> A call(String address, Call<Q, A> call, Q request, Duration limit)
             throws IOException {
@@ -62,12 +62,13 @@ public final class PeerClient implements AutoCloseable {
         try {
             return reply.get();
         } catch (InterruptedException e) {
-            reply.cancel(false);
+            // The call goes on: Ratis so leaves the last voter of an election, whose connection is
+            // fine.
             Thread.currentThread().interrupt();
             throw IOUtils.toInterruptedIOException("interrupted while calling " + address, e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof TimeoutException
-                    ? new SocketTimeoutException(
+                    ? new TimeoutIOException(
                             "no answer from %s in %d ms".formatted(address, limit.toMillis()))
                     : IOUtils.toIOException(e);
         }

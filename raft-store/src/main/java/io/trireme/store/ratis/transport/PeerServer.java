@@ -87,7 +87,7 @@ public final class PeerServer implements AutoCloseable {
         connections.forEach(Connection::close);
     }
 
-    private void admit(Connection connection) {
+    private void admit(Connection connection) throws IOException {
         if (connections.size() >= CONNECTIONS_MAX) {
             LOG.atWarn()
                     .addKeyValue("peer", connection)
@@ -100,7 +100,17 @@ public final class PeerServer implements AutoCloseable {
             Optional.ofNullable(handshakes.poll()).ifPresent(Connection::close);
         }
         connections.add(connection);
-        Thread.ofPlatform().daemon().name("store-from-" + connection).start(() -> run(connection));
+        try {
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("store-from-" + connection)
+                    .start(() -> run(connection));
+        } catch (OutOfMemoryError e) {
+            handshakes.remove(connection);
+            connections.remove(connection);
+            connection.close();
+            throw new IOException("the system gives no more threads", e);
+        }
     }
 
     private void run(Connection connection) {

@@ -180,6 +180,20 @@ final class AppendGuardTest {
         assertEquals(1, success(guarded.appendEntries(entries(1, 1))).getMatchIndex());
     }
 
+    /** As a new member that was restarted before its copy of the log came to name it. */
+    @Test
+    void aMemberThatIsNotAmongItsOwnMembersTakesEntries() throws Exception {
+        var request = entries(1, 1);
+        group =
+                RaftGroup.valueOf(
+                        group.getGroupId(),
+                        group.getPeers().stream()
+                                .filter(peer -> !peer.getId().toString().equals(config.self()))
+                                .toList());
+
+        assertEquals(1, success(start(properties()).appendEntries(request)).getMatchIndex());
+    }
+
     private Void startFollower() throws IOException {
         follower.start();
         return null;

@@ -67,6 +67,18 @@ class AppendScheduleTest {
     }
 
     @Test
+    void entriesThatKeepFailingAreTriedMoreRarelyWhileHeartbeatsGoOn() {
+        for (int i = 0; i < 10; i++) {
+            schedule.failed(ENTRIES, 0);
+            schedule.accepted(HEARTBEAT);
+        }
+
+        long pause = AppendSchedule.ENTRIES_RETRY_NANOS_MAX;
+        assertEquals(Optional.of(HEARTBEAT), schedule.due(true, pause - 1));
+        assertEquals(Optional.of(ENTRIES), schedule.due(true, pause));
+    }
+
+    @Test
     void aFollowerThatRejectsAgainAndAgainMakesNoHotLoop() {
         for (int i = 0; i <= AppendSchedule.QUICK_REJECTIONS; i++) {
             assertEquals(Optional.of(ENTRIES), schedule.due(true, 0));

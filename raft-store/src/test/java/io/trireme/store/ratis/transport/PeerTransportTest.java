@@ -16,6 +16,7 @@ import io.trireme.store.ratis.config.StoreTls;
 import io.trireme.store.ratis.files.Closing;
 
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -161,7 +161,7 @@ final class PeerTransportTest {
         echo(HELLO);
 
         assertThrows(
-                SocketTimeoutException.class,
+                TimeoutIOException.class,
                 () -> client.call(address(), HOLD, HELLO, Duration.ofMillis(200)));
         await().until(() -> ended.get() == 1);
         held.take().complete(Bytes.utf8("late"));
@@ -199,6 +199,28 @@ final class PeerTransportTest {
                 failure(client.begin(address(), new Call<>(9, BYTES, BYTES), HELLO, LONG))
                         .getMessage());
         assertEquals(1, opened.get());
+    }
+
+    @Test
+    void aRefusedPromotionKeepsItsType() throws Exception {
+        var call = hold();
+        held.take().completeExceptionally(new LearnerLagsException("m4 lags"));
+
+        assertInstanceOf(LearnerLagsException.class, failure(call));
+    }
+
+    @Test
+    void aCallThatIsGivenUpEndsIdleConnectionsAndNoBusyOne() throws Exception {
+        var busy = hold();
+        var answer = held.take();
+        var givenUp = hold();
+        var _ = held.take();
+        echo(HELLO);
+
+        givenUp.cancel(false);
+        await().until(() -> ended.get() == 2);
+        answer.complete(HELLO);
+        assertEquals(HELLO, busy.get());
     }
 
     @Test

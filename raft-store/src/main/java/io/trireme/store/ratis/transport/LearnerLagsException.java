@@ -1,10 +1,8 @@
-package io.trireme.store.ratis.membership;
+package io.trireme.store.ratis.transport;
 
 import java.io.IOException;
 
-/**
- * The leader's answer to who would give a vote to a learner too early; Ratis carries it by name.
- */
+/** The leader's answer to who would give a vote to a learner too early. */
 public final class LearnerLagsException extends IOException {
     private static final long serialVersionUID = 1L;
 
