@@ -4,6 +4,7 @@ import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.DataFolderException;
 
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
@@ -11,6 +12,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
@@ -44,9 +46,19 @@ public final class RaftSettings {
      * The group that a member begins with: what it has seen agreed last, whatever it is configured
      * with; before that, the configured members, or for one that joins only itself, as a learner,
      * which neither votes nor stands for election.
+     *
+     * @throws DataFolderException if what it has seen agreed does not name it
      */
     public static RaftGroup group(StoreConfig config, Optional<List<RaftPeer>> stored) {
-        return RaftGroup.valueOf(groupId(config), stored.orElseGet(() -> firstPeers(config)));
+        var group = RaftGroup.valueOf(groupId(config), stored.orElseGet(() -> firstPeers(config)));
+        if (group.getPeer(RaftPeerId.valueOf(config.self())) == null) {
+            throw new DataFolderException(
+                    ("%s is not among the members that %s knows: it was removed, or stopped while it"
+                                    + " was taken in; start it with an empty data folder, as one that joins,"
+                                    + " and add it again")
+                            .formatted(config.self(), config.dataFolder()));
+        }
+        return group;
     }
 
     private static List<RaftPeer> firstPeers(StoreConfig config) {

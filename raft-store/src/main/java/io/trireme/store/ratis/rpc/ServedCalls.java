@@ -10,6 +10,8 @@ import io.trireme.store.ratis.transport.Routes;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.GroupInfoReply;
+import org.apache.ratis.protocol.GroupInfoRequest;
 import org.apache.ratis.protocol.GroupListReply;
 import org.apache.ratis.protocol.GroupListRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -60,7 +62,7 @@ final class ServedCalls {
                 .add(Calls.PROPOSE, request -> parts.commits().serve(server, request))
                 .add(Calls.STANDING, this::standing)
                 .add(Calls.LIST_GROUPS, this::groups)
-                .add(Calls.DESCRIBE_GROUP, server::getGroupInfoAsync)
+                .add(Calls.DESCRIBE_GROUP, this::describe)
                 .add(Calls.CHANGE_MEMBERS, request -> parts.changes().change(server, request))
                 .add(Calls.TRANSFER_LEADERSHIP, server::transferLeadershipAsync);
     }
@@ -88,6 +90,12 @@ final class ServedCalls {
         return request.getRaftGroupId().equals(own)
                 ? server.getGroupListAsync(request)
                 : completedFuture(new GroupListReply(request, List.of(own)));
+    }
+
+    private CompletableFuture<GroupInfoReply> describe(GroupInfoRequest request)
+            throws IOException {
+        RunningDivision.require(server, request.getRaftGroupId());
+        return server.getGroupInfoAsync(request);
     }
 
     private RaftServer addressee(RaftRpcRequestProto request) throws IOException {

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -180,16 +181,11 @@ final class AppendGuardTest {
         assertEquals(1, success(guarded.appendEntries(entries(1, 1))).getMatchIndex());
     }
 
-    /** As a new member that was restarted before its copy of the log came to name it. */
+    /** As one that was restarted in the midst of a change of members. */
     @Test
     void aMemberThatIsNotAmongItsOwnMembersTakesEntries() throws Exception {
         var request = entries(1, 1);
-        group =
-                RaftGroup.valueOf(
-                        group.getGroupId(),
-                        group.getPeers().stream()
-                                .filter(peer -> !peer.getId().toString().equals(config.self()))
-                                .toList());
+        group = RaftGroup.valueOf(group.getGroupId(), List.of());
 
         assertEquals(1, success(start(properties()).appendEntries(request)).getMatchIndex());
     }
