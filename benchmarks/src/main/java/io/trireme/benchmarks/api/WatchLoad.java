@@ -30,9 +30,11 @@ final class WatchLoad {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final HttpConnections watchers;
-    private final LatencyHistogram latencies = new LatencyHistogram();
     private final AtomicLong events = new AtomicLong();
     private final AtomicLong ended = new AtomicLong();
+
+    /** Of the run under way; all events of the one before have come when it begins. */
+    private volatile LatencyHistogram latencies = new LatencyHistogram();
 
     WatchLoad(HttpConnections watchers) {
         this.watchers = watchers;
@@ -85,6 +87,7 @@ final class WatchLoad {
      * @throws IllegalStateException if one has not, or a write failed
      */
     Result run(HttpConnections writer, int perSecond, Duration length) throws InterruptedException {
+        latencies = new LatencyHistogram();
         long before = events.get();
         long changes = perSecond * length.toSeconds();
         var answered = new CountDownLatch((int) changes);

@@ -3,6 +3,7 @@ package io.trireme.benchmarks.etcd;
 import com.google.protobuf.ByteString;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.trireme.benchmarks.load.LatencyHistogram;
 import io.trireme.store.etcd.wire.Event;
@@ -132,8 +133,9 @@ final class Watchers implements AutoCloseable {
             onError(new IllegalStateException("the member ended the watch"));
         }
 
+        /** A stream that is only closed by half goes on to bring events. */
         void close() {
-            requests.onCompleted();
+            requests.onError(Status.CANCELLED.asException());
         }
     }
 }
