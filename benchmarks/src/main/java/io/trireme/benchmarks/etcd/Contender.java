@@ -1,5 +1,7 @@
 package io.trireme.benchmarks.etcd;
 
+import static java.util.Objects.requireNonNull;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,24 +51,11 @@ enum Contender {
         List<String> command(MemberPlaces places, MemberStart start) {
             var command = new ArrayList<String>();
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-            // As ./trireme starts a server.
-            command.addAll(
-                    List.of(
-                            "--enable-native-access=ALL-UNNAMED",
-                            "--sun-misc-unsafe-memory-access=allow",
-                            "-XX:+UseCompactObjectHeaders",
-                            "-XX:+ExitOnOutOfMemoryError",
-                            "-Xms64m",
-                            "-Xmx1g",
-                            "-XX:+UseG1GC",
-                            "-XX:+UseTransparentHugePages",
-                            "-XX:MaxMetaspaceSize=192m",
-                            "-XX:ReservedCodeCacheSize=96m",
-                            "-XX:Tier4InvocationThreshold=50000",
-                            "-XX:Tier4MinInvocationThreshold=6000",
-                            "-XX:Tier4CompileThreshold=150000",
-                            "-XX:Tier4BackEdgeThreshold=400000",
-                            "-Xss512k"));
+            String options =
+                    requireNonNull(
+                            System.getProperty("trireme.server.options"),
+                            "a server's options are missing; start this by benchmarks/run");
+            command.addAll(options.lines().toList());
             String logging = System.getProperty("logback.configurationFile");
             if (logging != null) {
                 command.add("-Dlogback.configurationFile=" + logging);

@@ -18,16 +18,19 @@ import java.util.Map;
  * From the loss of the server that leads the controllers to its successor's first write, on three
  * real servers; prints a table and histograms for docs/benchmarks.md, and the exit code is 1 when a
  * goal is missed. Arguments: {@code kills=} (50), {@code stops=} (20), {@code pauses=} (10); 0
- * leaves one out.
+ * leaves one out. {@code settle=} seconds of work before each loss (0: the server that was lost
+ * last has only just started).
  */
 public final class Takeovers {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String CONTROLLERS = "controller-manager";
 
     private final RunningCluster cluster;
+    private final Duration settle;
     private final PrintStream out;
 
-    private Takeovers(RunningCluster cluster, PrintStream out) {
+    private Takeovers(RunningCluster cluster, Duration settle, PrintStream out) {
+        this.settle = settle;
         this.cluster = cluster;
         this.out = out;
     }
@@ -50,7 +53,9 @@ public final class Takeovers {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         var given =
-                Arguments.parse(arguments, Map.of("kills", "50", "stops", "20", "pauses", "10"));
+                Arguments.parse(
+                        arguments,
+                        Map.of("kills", "50", "stops", "20", "pauses", "10", "settle", "0"));
         var counts = new EnumMap<Loss, Integer>(Loss.class);
         counts.put(Loss.KILLED, given.countOrNone("kills"));
         counts.put(Loss.STOPPED, given.countOrNone("stops"));
@@ -63,7 +68,8 @@ public final class Takeovers {
             cluster.kubectl()
                     .runWithInput(SuccessorWatch.manifests(), "apply", "-f", "-")
                     .requireSuccess();
-            var takeovers = new Takeovers(cluster, out);
+            var takeovers =
+                    new Takeovers(cluster, Duration.ofSeconds(given.countOrNone("settle")), out);
             for (var loss : counts.entrySet()) {
                 results.add(takeovers.measure(loss.getKey(), loss.getValue()));
             }
@@ -90,6 +96,7 @@ public final class Takeovers {
         var process = cluster.process(leader);
         double wrote;
         try (var watch = SuccessorWatch.open(cluster, other)) {
+            Thread.sleep(settle);
             watch.awaitWork(LIMIT);
             long lost = System.nanoTime();
             switch (loss) {
