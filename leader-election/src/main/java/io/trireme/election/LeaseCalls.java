@@ -37,6 +37,9 @@ final class LeaseCalls {
     /** The calls whose last attempt failed. */
     private final Set<String> failing = new HashSet<>();
 
+    /** Those of them of which the operator was told. */
+    private final Set<String> told = new HashSet<>();
+
     /** Writes that may be under way, oldest first. */
     private final ArrayDeque<Future<?>> writes = new ArrayDeque<>();
 
@@ -116,9 +119,13 @@ final class LeaseCalls {
         }
     }
 
-    /** Told once per outage: each candidate tries again every second or so as long as it lasts. */
+    /**
+     * Told once per outage: each candidate tries again every second or so as long as it lasts. One
+     * late answer is none, since the first is given little time ({@link Patience}).
+     */
     private void failed(String call, Exception failure) {
-        log.atLevel(failing.add(call) ? Level.WARN : Level.DEBUG)
+        boolean onlyLate = failing.add(call) && failure instanceof TimeoutException;
+        log.atLevel(!onlyLate && told.add(call) ? Level.WARN : Level.DEBUG)
                 .addKeyValue("lease", config.leaseName())
                 .addKeyValue("call", call)
                 .addKeyValue("reason", failure.toString())
@@ -126,7 +133,8 @@ final class LeaseCalls {
     }
 
     private void succeeded(String call) {
-        if (failing.remove(call)) {
+        failing.remove(call);
+        if (told.remove(call)) {
             log.atInfo()
                     .addKeyValue("lease", config.leaseName())
                     .addKeyValue("call", call)
