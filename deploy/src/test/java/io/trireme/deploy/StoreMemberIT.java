@@ -79,6 +79,8 @@ final class StoreMemberIT {
                     "add",
                     "server-3");
             RatisStore fresh = members.open("server-3", "--join=true");
+            assertRuns("store", "member", dir, "add", "server-3", "--dry-run");
+            assertEquals(2, first.members().all().size());
             assertRuns("store", "member", dir, "add", "server-3");
             assertPrinted("server-3 .* https://127\\.0\\.0\\.1:\\d+ .* learner");
             await().atMost(Duration.ofSeconds(30))
@@ -86,6 +88,33 @@ final class StoreMemberIT {
             assertEquals("1", value(fresh));
             command.assertSaid(
                     EXIT_CONFIG, "x is no member", "store", "member", dir, "remove", "x");
+        }
+    }
+
+    @Test
+    void aServerGetsAnotherAddress() throws IOException {
+        Path cluster = folder.resolve("cluster");
+        String dir = "--dir=" + cluster;
+        try (var members = LocalMembers.of(cluster, 3)) {
+            RatisStore first = members.open("server-1");
+            members.open("server-2");
+            members.open("server-3");
+            first.commit(Transaction.put(KEY, Bytes.utf8("1")));
+            members.close("server-3");
+            var before = first.members().all();
+
+            assertRuns(
+                    "store",
+                    "member",
+                    dir,
+                    "update",
+                    "server-3",
+                    "--peer=127.0.0.1:1",
+                    "--dry-run");
+            assertEquals(before, first.members().all());
+
+            assertRuns("store", "member", dir, "update", "server-3", "--peer=127.0.0.1:1");
+            assertPrinted("server-3 .* 127\\.0\\.0\\.1:1 .* voter");
         }
     }
 

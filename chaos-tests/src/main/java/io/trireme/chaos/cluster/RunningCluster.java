@@ -91,12 +91,21 @@ public final class RunningCluster implements AutoCloseable {
      */
     public Result trireme(String command, String... options)
             throws IOException, InterruptedException {
+        return trireme.run(arguments(command, options));
+    }
+
+    /** Starts one that does not end by itself. */
+    public RunningCommand start(String command, String... options) throws IOException {
+        return trireme.start(arguments(command, options));
+    }
+
+    private String[] arguments(String command, String... options) {
         var arguments = new ArrayList<String>();
         arguments.add(command);
         arguments.add("--dir=" + folder());
         arguments.add("--kubeconfig=" + kubeconfig());
         arguments.addAll(List.of(options));
-        return trireme.run(arguments.toArray(String[]::new));
+        return arguments.toArray(String[]::new);
     }
 
     /** What {@code ./trireme status} says now; takes about a second. */

@@ -49,10 +49,14 @@ public record TriremeScript(Path script) {
     }
 
     public Result run(String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(script.toString()));
-        command.addAll(Arrays.asList(arguments));
-        try (var running = RunningCommand.start(command, Map.of("TRIREME_NO_BUILD", "1"), "")) {
+        try (var running = start(arguments)) {
             return running.await(LIMIT);
         }
+    }
+
+    RunningCommand start(String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(script.toString()));
+        command.addAll(Arrays.asList(arguments));
+        return RunningCommand.start(command, Map.of("TRIREME_NO_BUILD", "1"), "");
     }
 }

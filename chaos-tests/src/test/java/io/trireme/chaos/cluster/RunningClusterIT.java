@@ -37,7 +37,13 @@ final class RunningClusterIT {
             assertFalse(cluster.status().server("server-1").ready());
             cluster.resume("server-1");
 
-            cluster.kill("server-1");
+            try (var status = cluster.start("status", "--watch")) {
+                assertTrue(
+                        status.awaitLine(line -> line.contains(" leader "), limit()).isPresent());
+                cluster.kill("server-1");
+                assertTrue(
+                        status.awaitLine(line -> line.contains("no process"), limit()).isPresent());
+            }
             assertTrue(cluster.status().server("server-1").pid().isEmpty());
             cluster.restart();
             assertTrue(cluster.status().allReady());
