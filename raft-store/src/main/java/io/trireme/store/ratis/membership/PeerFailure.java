@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.membership;
 
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -36,6 +38,7 @@ final class PeerFailure {
                     Optional.of("no connection in time: is the machine up, and the port open?");
             case ConnectException e ->
                     Optional.of("no connection (" + e.getMessage() + "): does its server run?");
+            case ServerNotReadyException _ -> Optional.of("it is starting or stopping");
             case SSLException _ -> Optional.of(tls(root));
             case GeneralSecurityException _ -> Optional.of(tls(root));
             default -> Optional.empty();

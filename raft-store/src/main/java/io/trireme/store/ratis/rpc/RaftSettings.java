@@ -54,7 +54,8 @@ public final class RaftSettings {
         if (group.getPeer(RaftPeerId.valueOf(config.self())) == null) {
             throw new DataFolderException(
                     ("%s is not among the members that %s knows: it was removed, or stopped while it"
-                                    + " was taken in; start it with an empty data folder, as one that joins,"
+                                    + " was taken in; remove it if it still is a member,"
+                                    + " start it with an empty data folder, as one that joins,"
                                     + " and add it again")
                             .formatted(config.self(), config.dataFolder()));
         }

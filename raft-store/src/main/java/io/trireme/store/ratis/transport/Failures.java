@@ -4,6 +4,7 @@ import io.trireme.store.Bytes;
 
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.util.JavaUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,8 @@ final class Failures {
     /** Those that callers tell apart; any other arrives as an {@link IOException}. */
     private static final Map<String, Function<String, IOException>> TYPES =
             Map.of(
+                    ServerNotReadyException.class.getSimpleName(),
+                    ServerNotReadyException::new,
                     LearnerLagsException.class.getSimpleName(),
                     LearnerLagsException::new,
                     GroupMismatchException.class.getSimpleName(),

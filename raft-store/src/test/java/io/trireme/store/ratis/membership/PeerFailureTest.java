@@ -2,6 +2,7 @@ package io.trireme.store.ratis.membership;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -20,11 +21,18 @@ class PeerFailureTest {
         expired.initCause(new CertificateExpiredException("NotAfter: yesterday"));
         Map<Throwable, String> sentences =
                 Map.of(
-                        new ConnectException("Connection refused"), "does its server run?",
-                        new SocketTimeoutException("Connect timed out"), "no connection in time",
-                        new UnknownHostException("s2"), "no machine of this name",
-                        new IOException("io exception", expired), "NotAfter: yesterday",
-                        new IOException("Connection reset by peer"), "same authority");
+                        new ConnectException("Connection refused"),
+                        "does its server run?",
+                        new SocketTimeoutException("Connect timed out"),
+                        "no connection in time",
+                        new ServerNotReadyException("s2"),
+                        "starting or stopping",
+                        new UnknownHostException("s2"),
+                        "no machine of this name",
+                        new IOException("io exception", expired),
+                        "NotAfter: yesterday",
+                        new IOException("Connection reset by peer"),
+                        "same authority");
         sentences.forEach(
                 (failure, part) -> {
                     String sentence = PeerFailure.sentence(failure);
