@@ -83,9 +83,18 @@ public final class Takeovers {
     private TakeoverTimes measure(Loss loss, int times) throws IOException, InterruptedException {
         var seconds = new ArrayList<Double>();
         for (int i = 1; i <= times; i++) {
+            settle();
             seconds.add(lose(loss, i));
         }
         return new TakeoverTimes(loss.title, loss.goalSeconds, seconds);
+    }
+
+    private void settle() throws IOException, InterruptedException {
+        if (settle.isPositive()) {
+            try (var _ = SuccessorWatch.open(cluster, cluster.servers().getFirst())) {
+                Thread.sleep(settle);
+            }
+        }
     }
 
     private double lose(Loss loss, int number) throws IOException, InterruptedException {
@@ -96,7 +105,6 @@ public final class Takeovers {
         var process = cluster.process(leader);
         double wrote;
         try (var watch = SuccessorWatch.open(cluster, other)) {
-            Thread.sleep(settle);
             watch.awaitWork(LIMIT);
             long lost = System.nanoTime();
             switch (loss) {
