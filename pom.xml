@@ -107,7 +107,7 @@
       <!-- SLF4J and Logback: logs with key-values. -->
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.5.38</version></dependency>
-      <!-- The gRPC inside Ratis logs by java.util.logging; this brings it to the same log. -->
+      <!-- gRPC logs by java.util.logging; this brings it to the same log. -->
       <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><version>2.0.20</version></dependency>
 
       <!-- Tests -->

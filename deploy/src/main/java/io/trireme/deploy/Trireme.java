@@ -56,7 +56,7 @@ public final class Trireme implements Runnable {
         // guards nothing, and with the usual 10,000 rounds it took a seventh of what a start
         // computes.
         System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
-        // Before anything of Ratis: its gRPC logs by java.util.logging.
+        // Before anything of gRPC, which logs by java.util.logging.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
         System.exit(commandLine().execute(args));
