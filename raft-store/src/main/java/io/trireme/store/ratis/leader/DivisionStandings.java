@@ -64,7 +64,7 @@ public final class DivisionStandings implements Standings {
     public static Bytes answer(RaftServer.Division division, Followers followers) {
         Standing standing = Standing.of(division);
         if (standing.leads()) {
-            followers.announceRead(standing.applied());
+            followers.announceRead(standing.committed());
         }
         return standing.encode();
     }

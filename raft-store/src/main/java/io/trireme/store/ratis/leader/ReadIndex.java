@@ -77,7 +77,7 @@ public final class ReadIndex {
     }
 
     /**
-     * The index of an entry at or behind all that was acknowledged before this call.
+     * The index of an entry at or behind all that was acknowledged or read before this call.
      *
      * @throws StoreException.Unavailable if no leader with a majority is found in time
      */

@@ -29,11 +29,11 @@ import java.util.stream.Stream;
  * @param term the latest that it knows of; it votes for nobody in an earlier one
  * @param leads whether it leads in this term and has applied an entry of it, and so all that was
  *     committed in earlier ones
- * @param applied the last entry that its state holds
+ * @param committed the last entry that it knows to be committed. What a leader has applied would
+ *     not do: a follower may have applied more, and shown it to a reader
  * @param voters who votes; two sets while members are changed, each with a majority of its own
  */
-record Standing(long term, boolean leads, long applied, List<Set<String>> voters) {
-    private static final long NOTHING = -1;
+record Standing(long term, boolean leads, long committed, List<Set<String>> voters) {
 
     /** How a member stands now. */
     static Standing of(RaftServer.Division division) {
@@ -50,7 +50,7 @@ record Standing(long term, boolean leads, long applied, List<Set<String>> voters
         return new Standing(
                 term,
                 leads,
-                applied.map(TermIndex::getIndex).orElse(NOTHING),
+                division.getRaftLog().getLastCommittedIndex(),
                 voters(division.getRaftConf()));
     }
 
@@ -76,7 +76,7 @@ record Standing(long term, boolean leads, long applied, List<Set<String>> voters
      *
      * <p>A leader of a later term would have been elected by a majority, of which each member had
      * that term before it gave its vote. So if a majority knows of no later term, whatever was
-     * acknowledged before went through this leader's state or through its log.
+     * acknowledged or read before is committed in this leader's log.
      *
      * @param answers by member
      */
@@ -85,7 +85,7 @@ record Standing(long term, boolean leads, long applied, List<Set<String>> voters
                 .filter(Standing::leads)
                 .max(comparingLong(Standing::term))
                 .filter(leader -> leader.isConfirmedBy(answers))
-                .map(Standing::applied);
+                .map(Standing::committed);
     }
 
     private boolean isConfirmedBy(Map<String, Standing> answers) {
@@ -100,7 +100,7 @@ record Standing(long term, boolean leads, long applied, List<Set<String>> voters
     }
 
     Bytes encode() {
-        var out = new ByteWriter(64).writeLong(term).writeByte(leads ? 1 : 0).writeLong(applied);
+        var out = new ByteWriter(64).writeLong(term).writeByte(leads ? 1 : 0).writeLong(committed);
         out.writeSize(voters.size());
         for (Set<String> set : voters) {
             out.writeSize(set.size());
@@ -113,7 +113,7 @@ record Standing(long term, boolean leads, long applied, List<Set<String>> voters
         var in = new ByteReader(bytes);
         long term = in.readLong();
         boolean leads = in.readByte() == 1;
-        long applied = in.readLong();
+        long committed = in.readLong();
         List<Set<String>> voters = new ArrayList<>();
         for (int sets = in.readCount(); sets > 0; sets--) {
             Set<String> set = new TreeSet<>();
@@ -123,6 +123,6 @@ record Standing(long term, boolean leads, long applied, List<Set<String>> voters
             voters.add(set);
         }
         in.requireEnd();
-        return new Standing(term, leads, applied, voters);
+        return new Standing(term, leads, committed, voters);
     }
 }

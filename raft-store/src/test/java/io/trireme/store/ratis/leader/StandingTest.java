@@ -1,7 +1,16 @@
 package io.trireme.store.ratis.leader;
 
+import static io.trireme.store.ratis.Fakes.fake;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.ServerImplUtils;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.StateMachine;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -18,6 +27,33 @@ final class StandingTest {
 
     private static Standing follower(long term) {
         return new Standing(term, false, 30, THREE);
+    }
+
+    /** A follower may have applied entry 41 and shown it; a later read must not go back. */
+    @Test
+    void aReadWaitsForWhatIsCommittedThoughTheLeaderHasNotAppliedIt() {
+        var members = List.of(RaftPeer.newBuilder().setId("a").build());
+        var leader =
+                fake(
+                        RaftServer.Division.class,
+                        Map.of(
+                                "getInfo",
+                                        fake(
+                                                DivisionInfo.class,
+                                                Map.of("getCurrentTerm", 5L, "isLeader", true)),
+                                "getStateMachine",
+                                        fake(
+                                                StateMachine.class,
+                                                Map.of(
+                                                        "getLastAppliedTermIndex",
+                                                        TermIndex.valueOf(5, 40))),
+                                "getRaftLog",
+                                        fake(RaftLog.class, Map.of("getLastCommittedIndex", 41L)),
+                                "getRaftConf",
+                                        ServerImplUtils.newRaftConfiguration(
+                                                members, List.of(), 0, List.of(), List.of())));
+
+        assertEquals(Optional.of(41L), Standing.readIndex(Map.of("a", Standing.of(leader))));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.rpc;
 
+import static io.trireme.store.ratis.Fakes.fake;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -33,7 +35,6 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -141,20 +142,5 @@ class ServedCallsTest {
                                 .build());
         var refused = assertThrows(IOException.class, () -> call(Calls.CHANGE_MEMBERS, change));
         assertTrue(refused.getMessage().startsWith("SetConfigurationException"), refused::toString);
-    }
-
-    /** Answers methods by their names. */
-    private static <T> T fake(Class<T> type, Map<String, Object> answers) {
-        return type.cast(
-                Proxy.newProxyInstance(
-                        type.getClassLoader(),
-                        new Class<?>[] {type},
-                        (_, method, _) -> {
-                            Object found = answers.get(method.getName());
-                            if (found == null) {
-                                throw new UnsupportedOperationException(method.getName());
-                            }
-                            return found;
-                        }));
     }
 }
