@@ -2,6 +2,7 @@ package io.trireme.store.ratis;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,20 +26,32 @@ import io.trireme.store.Transaction;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.StoredPeers;
+import io.trireme.store.ratis.rpc.RaftSettings;
+import io.trireme.store.ratis.transport.Calls;
+import io.trireme.store.ratis.transport.PeerClient;
+import io.trireme.store.ratis.transport.PeerTls;
 
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupInfoRequest;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Members of a running group are changed. */
@@ -205,6 +218,49 @@ class MembersIT {
 
     private static int hash(Store store, Revision revision) {
         return ((HashOutcome.Hashed) store.hash(revision)).hash();
+    }
+
+    /** As when one member after the other is replaced. */
+    @Test
+    void whoWasTakenInCommitsWhileTheNextOneCopies() throws Exception {
+        String first = group.follower();
+        group.close(first);
+        assertChanged(leader().members().remove(first));
+        String id = group.newcomer();
+        group.openWaiting(id);
+        assertChanged(leader().members().add(learner(id)));
+        group.takenIn(id);
+        promoteWhenInSync(id);
+        String leader = group.awaitLeader();
+        for (String other : group.ids()) {
+            if (!other.equals(first) && !other.equals(leader)) {
+                assertChanged(leader().members().remove(other));
+                group.close(other);
+            }
+        }
+        long term = leader().status().term();
+
+        try (var peers = new PeerClient(PeerTls.read(group.config(leader).tls()), 1 << 20)) {
+            var adding = beginToAdd(peers, leader, group.newcomer());
+            put(leader(), 50, 150);
+            assertFalse(adding.isDone(), adding::toString);
+        }
+        assertEquals(term, leader().status().term());
+    }
+
+    /** Past the look at who waits there, so that it may be one who never gets its copy. */
+    private Future<?> beginToAdd(PeerClient peers, String leader, String id) throws IOException {
+        var client = ClientId.randomId();
+        var to = RaftPeerId.valueOf(leader);
+        var groupId = RaftSettings.groupId(group.config(leader));
+        var limit = Duration.ofMinutes(1);
+        var question = new GroupInfoRequest(client, to, groupId, 1);
+        var info = peers.call(group.address(leader), Calls.DESCRIBE_GROUP, question, limit);
+        var members = new ArrayList<>(group.store(leader).members().all());
+        members.add(new Member(id, group.address(id), Optional.empty(), true));
+        var change = StoredPeers.change(info.getConf().orElseThrow(), members);
+        var request = new SetConfigurationRequest(client, to, groupId, 2, change);
+        return peers.begin(group.address(leader), Calls.CHANGE_MEMBERS, request, limit);
     }
 
     /** As one whose leader lost sight of it while it was taken in: it has the group's entries. */

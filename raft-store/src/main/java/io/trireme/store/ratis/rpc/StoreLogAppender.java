@@ -223,6 +223,7 @@ final class StoreLogAppender extends LogAppenderBase {
             }
             schedule.accepted(sent.kind());
         }
+        Staging.endForMember(getServer(), getLeaderState(), follower);
         if (follower.updateMatchIndex(matched)) {
             getLeaderState().onFollowerSuccessAppendEntries(follower);
         }
