@@ -14,7 +14,7 @@ import java.util.List;
  * and a read fails whenever the log is purged under a follower that catches up.
  */
 final class EntryBatch {
-    /** A follower flushes each by itself, and answers after the last. */
+    /** A follower flushes them together, and answers then. */
     static final int ENTRIES_MAX = 64;
 
     private EntryBatch() {}

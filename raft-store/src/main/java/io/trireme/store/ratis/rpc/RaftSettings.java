@@ -127,10 +127,9 @@ public final class RaftSettings {
         RaftServerConfigKeys.Log.setUseMemory(properties, false);
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
-        // Each entry is flushed before the next is looked at. Ratis 3.3.0 would gather those that
-        // wait; a former leader whose gathered entries are truncated keeps them in the queue of
-        // what is to be acknowledged, where they hold back all that come after, for ever.
-        RaftServerConfigKeys.Log.setForceSyncNum(properties, 1);
+        // One flush for all entries of a message, or a follower that lags could not catch up with a
+        // leader whose disk is as fast as its own.
+        RaftServerConfigKeys.Log.setForceSyncNum(properties, EntryBatch.ENTRIES_MAX);
         // Ratis 3.3.0 would chain appends, and take entries that come while others with the same
         // first index are pending for those, whatever their number and term: a follower would
         // acknowledge what it does not have, and the leader never send it again.

@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -107,6 +108,32 @@ final class AppendGuardTest {
         assertFalse(early, "acknowledged before it was written");
         assertEquals(1, success(first).getMatchIndex());
         assertEquals(1, success(again).getMatchIndex());
+    }
+
+    @Test
+    void entriesThatWaitShareAFlushAndHoldUpNoneThatReplaceThem() throws Exception {
+        var disk = new CompletableFuture<Void>();
+        var flushes = new CopyOnWriteArrayList<Long>();
+        var slowDisk =
+                new BaseStateMachine() {
+                    @Override
+                    public CompletableFuture<Void> flush(long index) {
+                        flushes.add(index);
+                        return disk;
+                    }
+                };
+        AppendGuard guarded = follower.build(follower.properties(), slowDisk);
+        follower.server().start();
+        var _ = guarded.appendEntries(follower.entries(1, 0));
+        await().until(() -> !flushes.isEmpty());
+        var _ = guarded.appendEntries(follower.entries(1, 40));
+        var replacing = guarded.appendEntries(follower.entries(2, 9));
+        disk.complete(null);
+
+        assertEquals(9, success(replacing).getMatchIndex());
+        assertEquals(List.of(0L, 40L, 9L), flushes);
+        assertEquals(9, log().getFlushIndex());
+        assertEquals(12, success(guarded.appendEntries(follower.entries(2, 12))).getMatchIndex());
     }
 
     @Test
