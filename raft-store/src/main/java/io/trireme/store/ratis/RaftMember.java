@@ -9,11 +9,9 @@ import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.files.Closing;
 import io.trireme.store.ratis.files.DataFolder;
-import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.files.RaftFiles;
 import io.trireme.store.ratis.files.StartFailure;
-import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.leader.DivisionChannel;
 import io.trireme.store.ratis.leader.DivisionStandings;
 import io.trireme.store.ratis.leader.Followers;
@@ -44,12 +42,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
 
 /** The Raft server of this process, and what it knows of the group. */
 final class RaftMember implements AutoCloseable {
@@ -58,7 +53,7 @@ final class RaftMember implements AutoCloseable {
     private final OwnDivision own;
     private final RaftServer server;
     private final RaftGroupId group;
-    private final Start start;
+    private final MemberStart start;
     private final PeerClient peers;
     private final GroupAdmin admin;
     private final ClientId client;
@@ -69,7 +64,7 @@ final class RaftMember implements AutoCloseable {
     private final Members members;
     private final Leadership leadership;
 
-    private RaftMember(OwnDivision own, Start start, RpcParts rpc, AutoCloseable metrics) {
+    private RaftMember(OwnDivision own, MemberStart start, RpcParts rpc, AutoCloseable metrics) {
         this.own = own;
         this.server = own.server();
         this.group = own.group();
@@ -94,46 +89,25 @@ final class RaftMember implements AutoCloseable {
     }
 
     /**
-     * What a member begins with.
-     *
-     * @param waits whether it is in no group yet, until {@link #join}
-     */
-    private record Start(
-            StoreConfig config,
-            DataFolder folder,
-            Enrollment enrollment,
-            RaftGroup group,
-            boolean waits) {}
-
-    /**
      * Starts the server; returns when its log is read. A member with an empty folder that others
      * may know is in no group before {@link #join}.
      *
-     * @param applied the last entry that the state holds, or -1
      * @param stateMachine makes the state machine, given this member's followers, should it lead,
      *     and what to run when the leader or the members change
      */
     static RaftMember start(
-            StoreConfig config,
-            DataFolder folder,
-            long applied,
+            MemberStart start,
             StoreMetrics storeMetrics,
             BiFunction<Followers, Runnable, StoreStateMachine> stateMachine) {
+        StoreConfig config = start.config();
+        DataFolder folder = start.folder();
+        RaftGroup group = start.group();
         RpcParts rpc = RpcParts.of(config, storeMetrics);
         AutoCloseable metrics = RatisMetrics.attach(config.self(), storeMetrics);
         RaftServer server = null;
         try {
-            StartFailure.requireFree(config);
-            Path files = folder.raft().resolve(RaftSettings.groupId(config).getUuid().toString());
-            boolean known = Files.exists(files);
-            Start start = start(config, folder, files, known);
-            RaftGroup group = start.group();
-            if (known) {
-                RaftFiles.check(files, applied, voters(config, group), changed(group));
-            } else if (applied >= 0 || start.enrollment().takesPart()) {
-                throw new DataFolderException(
-                        "the raft log in %s is missing, and this member took part already"
-                                .formatted(files));
+            if (start.hasLog()) {
+                RaftFiles.cutTornEnd(start.log());
             }
             server =
                     RaftServer.newBuilder()
@@ -142,14 +116,14 @@ final class RaftMember implements AutoCloseable {
                             .setProperties(RaftSettings.properties(config, folder))
                             .setParameters(rpc.parameters())
                             .setOption(
-                                    known
+                                    start.hasLog()
                                             ? RaftStorage.StartupOption.RECOVER
                                             : RaftStorage.StartupOption.FORMAT)
                             .setStateMachine(
                                     stateMachine.apply(rpc.followers(), rpc.signal()::signal))
                             .build();
             server.start();
-            if (!known && !start.waits()) {
+            if (!start.hasLog() && !start.waits()) {
                 start.enrollment().keepTakingPart(folder);
             }
             if (start.enrollment().joins()) {
@@ -165,17 +139,6 @@ final class RaftMember implements AutoCloseable {
             Closing.after(e, metrics);
             throw StartFailure.explain(config, folder, e);
         }
-    }
-
-    private static Start start(StoreConfig config, DataFolder folder, Path files, boolean known)
-            throws IOException {
-        return new Start(
-                config,
-                folder,
-                Enrollment.of(folder, config.joins(), known),
-                RaftSettings.group(config, StoredPeers.read(files)),
-                // One that is alone has nobody to ask, one that joins is asked for.
-                !known && !config.joins() && config.peers().size() > 1);
     }
 
     /** How the group knows this member's folder. */
@@ -252,19 +215,6 @@ final class RaftMember implements AutoCloseable {
     /** Members and how they are changed. */
     Members members() {
         return members;
-    }
-
-    /** Who may have got this member's vote, as far as is known. */
-    private static Set<String> voters(StoreConfig config, RaftGroup group) {
-        return Stream.concat(
-                        config.peers().keySet().stream(),
-                        group.getPeers().stream().map(peer -> peer.getId().toString()))
-                .collect(toSet());
-    }
-
-    /** Whether members were changed, so that a vote may be of one who left since. */
-    private static boolean changed(RaftGroup group) {
-        return group.getPeers().stream().anyMatch(peer -> peer.getPriority() > 0);
     }
 
     @Override

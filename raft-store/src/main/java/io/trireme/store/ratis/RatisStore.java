@@ -45,7 +45,6 @@ import io.trireme.store.ratis.leader.EntryDelivery;
 import io.trireme.store.ratis.leader.Proposer;
 import io.trireme.store.ratis.leader.ReadIndex;
 import io.trireme.store.ratis.metrics.StoreMetrics;
-import io.trireme.store.ratis.rows.Applied;
 import io.trireme.store.ratis.rows.AuthCache;
 import io.trireme.store.ratis.rows.RocksRows;
 import io.trireme.store.ratis.statemachine.LeaseClock;
@@ -113,22 +112,19 @@ public final class RatisStore implements Store {
 
     private static RatisStore open(StoreConfig config, DataDisk disk, MetricRegistry metrics) {
         DataFolder folder = DataFolder.open(config);
+        var start = MemberStart.inspect(config, folder);
         RocksRows rows = RocksRows.open(folder.state(), folder.library(), config.limits());
         try {
-            return new RatisStore(config, folder, disk, rows, metrics);
+            return new RatisStore(start, disk, rows, metrics);
         } catch (RuntimeException | Error e) {
             rows.close();
             throw e;
         }
     }
 
-    private RatisStore(
-            StoreConfig config,
-            DataFolder folder,
-            DataDisk disk,
-            RocksRows rows,
-            MetricRegistry registry) {
-        this.config = config;
+    private RatisStore(MemberStart start, DataDisk disk, RocksRows rows, MetricRegistry registry) {
+        this.config = start.config();
+        DataFolder folder = start.folder();
         this.serving = new ServingState(config.self(), disk);
         this.rows = rows;
         this.own = new OwnRows(rows, serving, this::onFault);
@@ -147,9 +143,7 @@ public final class RatisStore implements Store {
         }
         this.member =
                 RaftMember.start(
-                        config,
-                        folder,
-                        Applied.index(rows),
+                        start,
                         metrics,
                         (followers, leaderChanged) ->
                                 new StoreStateMachine(

@@ -14,6 +14,7 @@ import io.trireme.store.ratis.files.RaftFiles;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.rows.Applied;
 import io.trireme.store.ratis.rows.EntryWrite;
+import io.trireme.store.ratis.rows.RocksFiles;
 import io.trireme.store.ratis.rows.RocksRows;
 import io.trireme.store.ratis.rpc.RaftSettings;
 
@@ -193,18 +194,15 @@ public final class SurvivingMember implements AutoCloseable {
 
     /** A checkpoint that is newer than the state was received just before the member stopped. */
     private void copyState(Path target) throws IOException {
-        long live = -1;
-        if (Files.isDirectory(folder.state())) {
-            copy(folder.state(), target);
-            try (var rows =
-                    RocksRows.open(target, target.resolveSibling("native"), StoreLimits.DEFAULT)) {
-                live = applied(rows).map(TermIndex::getIndex).orElse(-1L);
+        try (var rocks = new RocksFiles(target.resolveSibling("native"), StoreLimits.DEFAULT)) {
+            long live = rocks.checkState(folder.state());
+            Optional<Path> checkpoint = Snapshots.newest(group.resolve("sm"));
+            if (checkpoint.isPresent() && Snapshots.entryOf(checkpoint.get()).getIndex() > live) {
+                rocks.checkCheckpoint(checkpoint.get());
+                copy(checkpoint.get(), target);
+            } else if (live >= 0) {
+                copy(folder.state(), target);
             }
-        }
-        Optional<Path> checkpoint = Snapshots.newest(group.resolve("sm"));
-        if (checkpoint.isPresent() && Snapshots.entryOf(checkpoint.get()).getIndex() > live) {
-            DataFolder.deleteTree(target);
-            copy(checkpoint.get(), target);
         }
     }
 

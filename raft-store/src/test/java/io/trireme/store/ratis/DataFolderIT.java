@@ -28,6 +28,7 @@ import java.io.RandomAccessFile;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -47,13 +48,10 @@ class DataFolderIT {
     @Test
     void aFolderOfAnotherClusterIsRefusedAndLeftAsItWas() throws IOException {
         StoreConfig config = writeSome(10);
-        Map<Path, Long> before = sizes(config.dataFolder());
         var other =
                 new StoreConfig(
                         "other", config.self(), config.peers(), config.dataFolder(), config.tls());
-        var refused = assertThrows(DataFolderException.class, () -> open(other));
-        assertTrue(refused.getMessage().contains("belongs to cluster"), refused.getMessage());
-        assertEquals(before, sizes(config.dataFolder()));
+        assertRefused(other, "belongs to cluster");
     }
 
     @Test
@@ -65,7 +63,7 @@ class DataFolderIT {
     }
 
     @Test
-    void aFolderOfAnotherMemberIsRefused() {
+    void aFolderOfAnotherMemberIsRefused() throws IOException {
         StoreConfig config = writeSome(1);
         var address = config.peers().get(config.self());
         var other =
@@ -75,7 +73,7 @@ class DataFolderIT {
                         Map.of("other", address),
                         config.dataFolder(),
                         config.tls());
-        assertThrows(DataFolderException.class, () -> open(other));
+        assertRefused(other, "member " + config.self());
     }
 
     @Test
@@ -106,8 +104,7 @@ class DataFolderIT {
         StoreConfig config = writeSome(1);
         Path identity = config.dataFolder().resolve("member");
         Files.writeString(identity, Files.readString(identity).replaceFirst("[0-9]+", "999"));
-        var refused = assertThrows(DataFolderException.class, () -> open(config));
-        assertTrue(refused.getMessage().contains("another format"), refused.getMessage());
+        assertRefused(config, "another format");
     }
 
     @Test
@@ -115,15 +112,16 @@ class DataFolderIT {
         StoreConfig config = writeSome(200);
         Path table = largest(config.dataFolder().resolve("state"), ".sst");
         flip(table, Files.size(table) / 3);
-        var refused = assertThrows(DataFolderException.class, () -> open(config));
-        assertTrue(refused.getMessage().contains("damaged"), refused.getMessage());
+        assertRefused(config, table.getFileName().toString());
+        truncate(table, Files.size(table) / 4);
+        assertRefused(config, table.getFileName().toString());
     }
 
     @Test
     void aMissingStateFileIsRefused() throws IOException {
         StoreConfig config = writeSome(200);
         Files.delete(largest(config.dataFolder().resolve("state"), ".sst"));
-        assertThrows(DataFolderException.class, () -> open(config));
+        assertRefused(config, "damaged");
     }
 
     @Test
@@ -131,8 +129,7 @@ class DataFolderIT {
         StoreConfig config = writeSome(200);
         Path log = largest(config.dataFolder().resolve("raft"), "");
         flip(log, 5_000);
-        var refused = assertThrows(DataFolderException.class, () -> open(config));
-        assertTrue(refused.getMessage().contains("raft log"), refused.getMessage());
+        assertRefused(config, "raft log");
     }
 
     @Test
@@ -192,10 +189,13 @@ class DataFolderIT {
     void aDamagedClosedFileOfTheLogIsRefused() throws IOException {
         StoreConfig config = writeLarge(StoreLimits.DEFAULT, 150);
         Path closed = named(config.dataFolder().resolve("raft"), "log_0-");
-        flip(closed, 500_000);
-        assertRefused(config, "raft log");
+        String name = closed.getFileName().toString();
+        flip(closed, 5_000_000);
+        assertRefused(config, name);
         truncate(closed, 4_000_000);
-        assertRefused(config, "raft log");
+        assertRefused(config, name);
+        truncate(closed, 0);
+        assertRefused(config, "entry 0 is missing");
     }
 
     @Test
@@ -220,7 +220,11 @@ class DataFolderIT {
                         .map(Path::getParent)
                         .max(Comparator.comparing(Snapshots::entryOf))
                         .orElseThrow();
-        flip(named(checkpoint, "MANIFEST"), 30);
+        Path manifest = named(checkpoint, "MANIFEST");
+        byte[] whole = Files.readAllBytes(manifest);
+        flip(manifest, 30);
+        assertRefused(config, "checkpoint");
+        Files.write(manifest, Arrays.copyOf(whole, whole.length * 2 / 3));
         assertRefused(config, "checkpoint");
     }
 
@@ -309,10 +313,23 @@ class DataFolderIT {
         }
     }
 
-    private static void assertRefused(StoreConfig config, String why) {
+    /** Also that no file was made, deleted or written, but for RocksDB's unpacked code. */
+    private static void assertRefused(StoreConfig config, String why) throws IOException {
+        Map<Path, FileTime> before = timesOfChange(config.dataFolder());
         var refused = assertThrows(DataFolderException.class, () -> open(config).close(), why);
         assertTrue(refused.getMessage().contains(why), refused.getMessage());
         assertFalse(refused.getMessage().contains("\n"), refused.getMessage());
+        assertEquals(before, timesOfChange(config.dataFolder()));
+    }
+
+    private static Map<Path, FileTime> timesOfChange(Path data) throws IOException {
+        Map<Path, FileTime> times = new TreeMap<>();
+        for (Path file : sizes(data).keySet()) {
+            if (!file.startsWith(data.resolve("native"))) {
+                times.put(data.relativize(file), Files.getLastModifiedTime(file));
+            }
+        }
+        return times;
     }
 
     private static void truncate(Path file, long size) throws IOException {

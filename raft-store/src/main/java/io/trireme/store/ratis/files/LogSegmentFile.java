@@ -30,7 +30,7 @@ final class LogSegmentFile {
     private final int written;
 
     private int end = HEADER.length;
-    private long lastIndex = -1;
+    private int lastStart = -1;
 
     private LogSegmentFile(Path path, byte[] bytes) {
         this.path = path;
@@ -40,9 +40,9 @@ final class LogSegmentFile {
             last--;
         }
         this.written = last;
-        while (end < bytes.length && bytes[end] != 0 && endOfEntry(end) > 0) {
-            lastIndex = indexOf(end);
-            end = endOfEntry(end);
+        for (int next = endOfEntry(end); next > 0; next = endOfEntry(end)) {
+            lastStart = end;
+            end = next;
         }
     }
 
@@ -51,8 +51,8 @@ final class LogSegmentFile {
     }
 
     /** The index of the last good entry, or -1. */
-    long lastIndex() {
-        return lastIndex;
+    long lastIndex() throws IOException {
+        return lastStart < 0 ? -1 : entry(lastStart).getIndex();
     }
 
     /** The good entries, in order. */
@@ -108,15 +108,6 @@ final class LogSegmentFile {
         crc.update(bytes, start, (int) checksumAt - start);
         boolean right = (int) crc.getValue() == ByteBuffer.wrap(bytes).getInt((int) checksumAt);
         return right ? (int) checksumAt + CHECKSUM_BYTES : -1;
-    }
-
-    private long indexOf(int start) {
-        try {
-            return entry(start).getIndex();
-        } catch (InvalidProtocolBufferException e) {
-            // The checksum fits, so this was written; whoever reads it for use will say more.
-            return lastIndex;
-        }
     }
 
     private LogEntryProto entry(int start) throws InvalidProtocolBufferException {

@@ -43,7 +43,7 @@ public final class RaftFiles {
     private record Segment(Path file, long start, Optional<Long> end) {}
 
     /**
-     * Checks the folder of a group.
+     * Checks the folder of a group; looks only.
      *
      * @param applied the last entry that the state holds, or -1
      * @param members who may have got this member's vote
@@ -98,7 +98,7 @@ public final class RaftFiles {
                         "the log begins after entry %d, which is the last that the state holds"
                                 .formatted(held));
             }
-            next = endOf(segment, applied) + 1;
+            next = endOf(segment) + 1;
         }
         if (next <= applied && applied > checkpoint) {
             throw damaged(
@@ -108,29 +108,39 @@ public final class RaftFiles {
         }
     }
 
-    /** The last entry of a segment, without one that was never finished. */
-    private static long endOf(Segment segment, long applied) throws IOException {
-        if (segment.end().isPresent()) {
-            return segment.end().get();
-        }
+    /**
+     * The last entry of a segment, without one that was never finished. Not by its name: Ratis
+     * shortens a file before it renames it.
+     */
+    private static long endOf(Segment segment) throws IOException {
         LogSegmentFile file = LogSegmentFile.read(segment.file());
         long last = Math.max(segment.start() - 1, file.lastIndex());
-        if (!file.wholeToTheEnd()) {
-            if (!file.torn()) {
-                throw damaged(
-                        segment.file(), "entry %d does not fit its checksum".formatted(last + 1));
-            }
-            if (last < applied) {
-                // The state holds the entry, so it was acknowledged; the caller says so.
-                return last;
-            }
-            file.cut();
-            LOG.atWarn()
-                    .addKeyValue("file", segment.file())
-                    .addKeyValue("entry", last + 1)
-                    .log("an entry that was being appended at a crash was cut off");
+        if (!file.wholeToTheEnd() && (segment.end().isPresent() || !file.torn())) {
+            throw damaged(segment.file(), "entry %d does not fit its checksum".formatted(last + 1));
         }
         return last;
+    }
+
+    /**
+     * Takes an entry that was being appended at a crash off a log that has passed {@link #check}.
+     */
+    public static void cutTornEnd(Path group) throws IOException {
+        for (Segment segment : new RaftFiles(group.resolve("current")).segments()) {
+            if (segment.end().isEmpty()) {
+                cutTornEnd(segment);
+            }
+        }
+    }
+
+    private static void cutTornEnd(Segment open) throws IOException {
+        LogSegmentFile file = LogSegmentFile.read(open.file());
+        if (file.torn()) {
+            file.cut();
+            LOG.atWarn()
+                    .addKeyValue("file", open.file())
+                    .addKeyValue("entry", Math.max(open.start(), file.lastIndex() + 1))
+                    .log("an entry that was being appended at a crash was cut off");
+        }
     }
 
     private List<Segment> segments() throws IOException {

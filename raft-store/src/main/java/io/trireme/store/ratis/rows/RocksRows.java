@@ -44,7 +44,7 @@ public final class RocksRows implements Rows, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RocksRows.class);
 
     /** There from the first part of an entry until the last. */
-    private static final Bytes UNFINISHED = RowKeys.own("unfinished");
+    static final Bytes UNFINISHED = RowKeys.own("unfinished");
 
     private final Path folder;
     private final RocksOptions options;
@@ -68,25 +68,25 @@ public final class RocksRows implements Rows, AutoCloseable {
     }
 
     /**
-     * Opens the rows of a folder and checks every file's checksums.
+     * Opens the rows of a folder, which is written to from then on; {@link RocksFiles} checks one.
      *
      * @param library where RocksDB's native code is unpacked, if it was not loaded yet
-     * @throws DataFolderException if a file is damaged
+     * @throws DataFolderException if it is in use, or damage keeps it from being opened
      */
     public static RocksRows open(Path folder, Path library, StoreLimits limits) {
         loadLibrary(library);
         var rows = new RocksRows(folder, limits);
         try {
             Files.createDirectories(folder);
-            rows.db = rows.openChecked(folder);
+            rows.db = RocksDB.open(rows.options.get(), folder.toString());
             rows.throwAwayUnfinished();
             return rows;
         } catch (IOException e) {
             rows.closeOptions();
             throw new UncheckedIOException(e);
-        } catch (DataFolderException e) {
+        } catch (RocksDBException e) {
             rows.closeOptions();
-            throw e;
+            throw rows.unusable(e);
         }
     }
 
@@ -94,7 +94,7 @@ public final class RocksRows implements Rows, AutoCloseable {
      * Unpacked under one name in a folder of ours: RocksDB's default is a new file of 60 MB in the
      * system's temporary folder, which stays there when the process is killed.
      */
-    private static void loadLibrary(Path library) {
+    static void loadLibrary(Path library) {
         try {
             Files.createDirectories(library);
             NativeLibraryLoader.getInstance().loadLibrary(library.toString());
@@ -104,19 +104,23 @@ public final class RocksRows implements Rows, AutoCloseable {
         }
     }
 
-    private RocksDB openChecked(Path path) {
+    private RocksDB openChecked() {
         RocksDB opened = null;
         try {
-            opened = RocksDB.open(options.get(), path.toString());
+            opened = RocksDB.open(options.get(), folder.toString());
             opened.verifyChecksum();
             return opened;
         } catch (RocksDBException e) {
             if (opened != null) {
                 opened.close();
             }
-            throw new DataFolderException(
-                    "the state in " + path + " is damaged or in use: " + e.getMessage(), e);
+            throw unusable(e);
         }
+    }
+
+    private DataFolderException unusable(RocksDBException cause) {
+        return new DataFolderException(
+                "the state in " + folder + " is damaged or in use: " + cause.getMessage(), cause);
     }
 
     private void throwAwayUnfinished() throws IOException {
@@ -241,30 +245,13 @@ public final class RocksRows implements Rows, AutoCloseable {
         }
     }
 
-    /**
-     * Reads every file of a checkpoint.
-     *
-     * @throws DataFolderException if a checksum does not fit
-     */
-    public void verify(Path checkpoint) {
-        try (RocksDB copy = RocksDB.openReadOnly(options.get(), checkpoint.toString())) {
-            copy.verifyChecksum();
-        } catch (RocksDBException e) {
-            throw damagedCheckpoint(checkpoint, e);
-        }
-    }
-
-    private static DataFolderException damagedCheckpoint(Path checkpoint, RocksDBException cause) {
-        return new DataFolderException(
-                "the checkpoint in " + checkpoint + " is damaged: " + cause.getMessage(), cause);
-    }
-
     /** One row of a checkpoint, which is opened for reading only. */
     public Optional<Bytes> readOnly(Path checkpoint, Bytes row) {
         try (RocksDB copy = RocksDB.openReadOnly(options.get(), checkpoint.toString())) {
             return Optional.ofNullable(copy.get(row.array())).map(Bytes::wrap);
         } catch (RocksDBException e) {
-            throw damagedCheckpoint(checkpoint, e);
+            throw new DataFolderException(
+                    "the checkpoint in " + checkpoint + " is damaged: " + e.getMessage(), e);
         }
     }
 
@@ -280,7 +267,7 @@ public final class RocksRows implements Rows, AutoCloseable {
             Files.move(fresh, folder);
             DataFolder.sync(folder.getParent());
             DataFolder.deleteTree(old);
-            db = openChecked(folder);
+            db = openChecked();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot replace " + folder, e);
         } finally {
