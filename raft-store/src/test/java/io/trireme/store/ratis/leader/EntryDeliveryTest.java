@@ -1,12 +1,19 @@
 package io.trireme.store.ratis.leader;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.trireme.store.Bytes;
 import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
 import io.trireme.store.core.Command;
+import io.trireme.store.core.CommandOutcome;
 import io.trireme.store.core.Entry;
+import io.trireme.store.core.EntryCodec;
 import io.trireme.store.ratis.config.StoreTimeouts;
 
 import org.apache.ratis.protocol.RaftClientReply;
@@ -15,16 +22,28 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
+@Timeout(60)
 final class EntryDeliveryTest {
     private static final RaftPeerId LEADER = RaftPeerId.valueOf("a");
+    private static final Duration SHORT = Duration.ofMillis(500);
+    private static final Duration LONG = Duration.ofSeconds(30);
+    private static final Entry ENTRY =
+            new Entry(
+                    new UUID(0, 1),
+                    1,
+                    List.of(
+                            new Command.Commit(
+                                    Transaction.put(Bytes.utf8("/a"), Bytes.utf8("1")))));
 
     /** A leader whose first answer is lost or a refusal; then the member stops. */
     private static final class StoppingChannel implements LeaderChannel {
@@ -57,14 +76,20 @@ final class EntryDeliveryTest {
     }
 
     private static void deliver(Throwable firstAnswer) throws Exception {
-        var command = new Command.Commit(Transaction.put(Bytes.utf8("/a"), Bytes.utf8("1")));
-        new EntryDelivery(
-                        new StoppingChannel(firstAnswer),
-                        (_, _, _) -> Optional.empty(),
-                        StoreTimeouts.DEFAULT)
-                .deliver(
-                        new Entry(new UUID(0, 1), 1, List.of(command)),
-                        System.nanoTime() + TimeUnit.SECONDS.toNanos(30));
+        deliver(new StoppingChannel(firstAnswer), LONG);
+    }
+
+    private static List<CommandOutcome> deliver(LeaderChannel channel, Duration limit)
+            throws Exception {
+        // The codec's classes are loaded before the time runs: it must last for a first attempt.
+        var _ = EntryCodec.encode(ENTRY);
+        return new EntryDelivery(channel, (_, _, _) -> Optional.empty(), StoreTimeouts.DEFAULT)
+                .deliver(ENTRY, System.nanoTime() + limit.toNanos());
+    }
+
+    private static LeaderNotReadyException notReady() {
+        return new LeaderNotReadyException(
+                RaftGroupMemberId.valueOf(LEADER, RaftGroupId.valueOf(new UUID(0, 2))));
     }
 
     @Test
@@ -74,9 +99,41 @@ final class EntryDeliveryTest {
 
     @Test
     void whenTheMemberStopsAfterARefusalNothingWasApplied() {
-        var member = RaftGroupMemberId.valueOf(LEADER, RaftGroupId.valueOf(new UUID(0, 2)));
-        assertThrows(
-                StoreException.Unavailable.class,
-                () -> deliver(new LeaderNotReadyException(member)));
+        assertThrows(StoreException.Unavailable.class, () -> deliver(notReady()));
+    }
+
+    @Test
+    void whenTheLeaderIsSilentUntilTheTimeIsOverTheOutcomeIsUnknown() {
+        var silent = new ScriptedLeader(_ -> new CompletableFuture<>());
+        var unknown =
+                assertThrows(StoreException.OutcomeUnknown.class, () -> deliver(silent, SHORT));
+        assertInstanceOf(TimeoutException.class, unknown.getCause());
+    }
+
+    @Test
+    void whenTheLeaderRefusesUntilTheTimeIsOverNothingWasApplied() {
+        var refusing = new ScriptedLeader(_ -> failedFuture(notReady()));
+        assertThrows(StoreException.Unavailable.class, () -> deliver(refusing, SHORT));
+    }
+
+    @Test
+    void anOverloadedLeaderIsNotAskedAgain() {
+        var full = new ScriptedLeader(_ -> completedFuture(ScriptedLeader.overloaded()));
+        assertThrows(StoreException.Overloaded.class, () -> deliver(full, LONG));
+        assertEquals(List.of(ENTRY), full.received());
+    }
+
+    /** To say "overloaded" would be to say that nothing was applied. */
+    @Test
+    void afterALostAnswerTheSameEntryIsSentAgainInSpiteOfAnOverload() throws Exception {
+        var answers =
+                List.<CompletableFuture<RaftClientReply>>of(
+                                failedFuture(new IOException("reset")),
+                                completedFuture(ScriptedLeader.overloaded()),
+                                completedFuture(ScriptedLeader.applied(ENTRY)))
+                        .iterator();
+        var leader = new ScriptedLeader(_ -> answers.next());
+        assertEquals(List.of(ScriptedLeader.OUTCOME), deliver(leader, LONG));
+        assertEquals(List.of(ENTRY, ENTRY, ENTRY), leader.received());
     }
 }

@@ -1,0 +1,79 @@
+package io.trireme.store.ratis.leader;
+
+import io.trireme.store.Bytes;
+import io.trireme.store.core.CommandOutcome;
+import io.trireme.store.core.Entry;
+import io.trireme.store.core.EntryCodec;
+import io.trireme.store.core.EntryReply;
+
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+
+/** A leader that stays, answers as a test says, and remembers what it was sent. */
+final class ScriptedLeader implements LeaderChannel {
+    static final CommandOutcome OUTCOME = new CommandOutcome.Attested();
+
+    private static final RaftPeerId ID = RaftPeerId.valueOf("a");
+
+    private final LeaderSignal signal = new LeaderSignal();
+    private final List<Entry> received = new CopyOnWriteArrayList<>();
+    private final Function<Entry, CompletableFuture<RaftClientReply>> script;
+
+    ScriptedLeader(Function<Entry, CompletableFuture<RaftClientReply>> script) {
+        this.script = script;
+    }
+
+    /** {@link #OUTCOME} for each command. */
+    static RaftClientReply applied(Entry entry) {
+        var reply = new EntryReply.Applied(Collections.nCopies(entry.commands().size(), OUTCOME));
+        return reply().setSuccess()
+                .setMessage(Replies.message(EntryCodec.encode(reply).array()))
+                .build();
+    }
+
+    /** As {@link GroupCommit} says it when no more may wait. */
+    static RaftClientReply overloaded() {
+        var full = new ResourceUnavailableException("entries of 9 bytes wait");
+        return reply().setException(new StateMachineException("refused", full)).build();
+    }
+
+    private static RaftClientReply.Builder reply() {
+        return RaftClientReply.newBuilder()
+                .setClientId(ClientId.emptyClientId())
+                .setServerId(ID)
+                .setGroupId(RaftGroupId.emptyGroupId());
+    }
+
+    /** One for each attempt. */
+    List<Entry> received() {
+        return List.copyOf(received);
+    }
+
+    @Override
+    public LeaderSignal signal() {
+        return signal;
+    }
+
+    @Override
+    public Optional<RaftPeerId> leader() {
+        return Optional.of(ID);
+    }
+
+    @Override
+    public CompletableFuture<RaftClientReply> write(RaftPeerId leader, byte[] bytes) {
+        Entry entry = EntryCodec.decodeEntry(Bytes.wrap(bytes));
+        received.add(entry);
+        return script.apply(entry);
+    }
+}
