@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 /** The door's services over a store in memory, without sockets and TLS. */
 final class InMemoryDoor implements AutoCloseable {
     private final InMemoryStore store = new InMemoryStore();
+    private final HinderedStore hindered = new HinderedStore(store);
     private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
     private final LastingCalls lasting;
     private final Server server;
@@ -45,7 +46,7 @@ final class InMemoryDoor implements AutoCloseable {
                         Map.of("memory", "https://127.0.0.1:2379"),
                         new EtcdTls(nowhere, nowhere, nowhere),
                         limits);
-        var door = new DoorServices(config, store, clock);
+        var door = new DoorServices(config, hindered, clock);
         lasting = door.lastingCalls();
         String name = InProcessServerBuilder.generateName();
         var builder = InProcessServerBuilder.forName(name).executor(calls);
@@ -61,6 +62,11 @@ final class InMemoryDoor implements AutoCloseable {
 
     InMemoryStore store() {
         return store;
+    }
+
+    /** The store as the door sees it. */
+    HinderedStore hindered() {
+        return hindered;
     }
 
     Channel channel() {

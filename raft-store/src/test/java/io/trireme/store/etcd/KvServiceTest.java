@@ -3,8 +3,11 @@ package io.trireme.store.etcd;
 import static io.grpc.Status.Code.INVALID_ARGUMENT;
 import static io.grpc.Status.Code.NOT_FOUND;
 import static io.grpc.Status.Code.OUT_OF_RANGE;
+import static io.grpc.Status.Code.RESOURCE_EXHAUSTED;
+import static io.grpc.Status.Code.UNAVAILABLE;
 import static io.trireme.store.etcd.Refused.assertRefused;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -12,12 +15,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
+import io.trireme.store.Revision;
+import io.trireme.store.StoreException;
 import io.trireme.store.etcd.wire.CompactionRequest;
 import io.trireme.store.etcd.wire.DeleteRangeRequest;
 import io.trireme.store.etcd.wire.DeleteRangeResponse;
 import io.trireme.store.etcd.wire.KVGrpc;
 import io.trireme.store.etcd.wire.KVGrpc.KVBlockingStub;
 import io.trireme.store.etcd.wire.KeyValue;
+import io.trireme.store.etcd.wire.LeaseGrantRequest;
+import io.trireme.store.etcd.wire.LeaseGrpc;
 import io.trireme.store.etcd.wire.PutRequest;
 import io.trireme.store.etcd.wire.PutResponse;
 import io.trireme.store.etcd.wire.RangeRequest;
@@ -29,6 +36,12 @@ import io.trireme.store.etcd.wire.TxnRequest;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 class KvServiceTest {
     private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
@@ -73,6 +86,33 @@ class KvServiceTest {
         kv.put(putOf("a", "").setIgnoreValue(true).build());
         assertEquals("1", kv.range(range("a").build()).getKvs(0).getValue().toStringUtf8());
         assertEquals(2, kv.range(range("a").build()).getKvs(0).getVersion());
+    }
+
+    @Test
+    void aPutKeepsTheLeaseThatIsThereOnlyIfAsked() {
+        var grant = LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build();
+        LeaseGrpc.newBlockingStub(door.channel()).leaseGrant(grant);
+        kv.put(putOf("a", "1").setLease(7).build());
+        kv.put(putOf("a", "2").setIgnoreLease(true).build());
+        KeyValue kept = kv.range(range("a").build()).getKvs(0);
+        assertEquals("2", kept.getValue().toStringUtf8());
+        assertEquals(7, kept.getLease());
+        put("a", "3");
+        assertEquals(0, kv.range(range("a").build()).getKvs(0).getLease());
+    }
+
+    @Test
+    void aWriteOfUnknownOutcomeHasTimedOutAndIsNotRepeated() {
+        door.hindered().failCommits(new StoreException.OutcomeUnknown("no answer", null));
+        assertRefused(UNAVAILABLE, "etcdserver: request timed out", () -> put("a", "1"));
+        assertEquals(1, door.hindered().commits());
+    }
+
+    @Test
+    void aWriteToAnOverloadedStoreIsOneOfTooManyAndIsNotRepeated() {
+        door.hindered().failCommits(new StoreException.Overloaded("too many wait"));
+        assertRefused(RESOURCE_EXHAUSTED, "etcdserver: too many requests", () -> put("a", "1"));
+        assertEquals(1, door.hindered().commits());
     }
 
     @Test
@@ -124,6 +164,19 @@ class KvServiceTest {
         assertEquals(
                 "c", outcome.getResponses(0).getResponseRange().getKvs(0).getKey().toStringUtf8());
         assertEquals(2, outcome.getResponses(0).getResponseRange().getKvsCount());
+    }
+
+    /** No two targets give the same order, either way. */
+    @ParameterizedTest
+    @CsvSource({"KEY, abcd, dcba", "CREATE, bdac, cadb", "MOD, cbda, adbc", "VERSION, cdab, badc"})
+    void rangesAreSortedByTheirTarget(SortTarget target, String upwards, String downwards) {
+        for (String key :
+                List.of("b", "d", "a", "c", "b", "b", "a", "b", "b", "d", "d", "a", "a")) {
+            put(key, "1");
+        }
+        var sorted = all().setSortTarget(target);
+        assertEquals(upwards, keys(sorted.setSortOrder(SortOrder.ASCEND)));
+        assertEquals(downwards, keys(sorted.setSortOrder(SortOrder.DESCEND)));
     }
 
     @Test
@@ -220,6 +273,27 @@ class KvServiceTest {
                 OUT_OF_RANGE,
                 "etcdserver: mvcc: required revision is a future revision",
                 () -> compact(4));
+    }
+
+    @Test
+    void aPhysicalCompactionIsAnsweredOnlyWhenTheRowsAreDeleted() throws Exception {
+        put("a", "1");
+        put("a", "2");
+        door.hindered().holdDeletion();
+        var physical = CompactionRequest.newBuilder().setRevision(2).setPhysical(true).build();
+        var answer = KVGrpc.newFutureStub(door.channel()).compact(physical);
+        await().pollInterval(Duration.ofMillis(2))
+                .until(door.hindered()::deletionsAwaited, List.of(new Revision(2))::equals);
+        assertFalse(answer.isDone());
+        door.hindered().finishDeletion();
+        assertEquals(3, answer.get(20, TimeUnit.SECONDS).getHeader().getRevision());
+    }
+
+    @Test
+    void anotherCompactionDoesNotWaitForTheDeletion() {
+        put("a", "1");
+        compact(2);
+        assertEquals(List.of(), door.hindered().deletionsAwaited());
     }
 
     private io.trireme.store.etcd.wire.CompactionResponse compact(long revision) {
