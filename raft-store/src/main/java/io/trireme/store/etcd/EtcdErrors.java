@@ -98,8 +98,9 @@ final class EtcdErrors {
         return error(Status.FAILED_PRECONDITION, "bad leader transferee");
     }
 
+    /** etcd has no code for this one, so its clients do not repeat the call by themselves. */
     static StatusRuntimeException transferTimeout() {
-        return error(Status.UNAVAILABLE, "request timed out, leader transfer took too long");
+        return error(Status.UNKNOWN, "request timed out, leader transfer took too long");
     }
 
     static StatusRuntimeException wrongDowngradeFormat() {
