@@ -15,6 +15,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Election;
 import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.Response;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.cluster.Member;
 import io.etcd.jetcd.common.exception.CompactedException;
@@ -36,6 +37,8 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.stub.StreamObserver;
 import io.trireme.store.Alarm;
+import io.trireme.store.Bytes;
+import io.trireme.store.Transaction;
 import io.trireme.store.auth.Caller;
 import io.trireme.store.backup.BackupReader;
 
@@ -224,6 +227,63 @@ class JetcdIT {
     }
 
     @Test
+    void aFollowerAloneServesKeysAndTransactions() throws Exception {
+        String follower = group.follower();
+        ByteSequence key = bytes("/follower/kv");
+        try (Client only = clientOf(follower)) {
+            var kv = only.getKVClient();
+            var stored = answerOf(follower, kv.put(key, bytes("1")));
+            var unchanged = CmpTarget.modRevision(stored.getHeader().getRevision());
+            var swap =
+                    kv.txn()
+                            .If(new Cmp(key, Cmp.Op.EQUAL, unchanged))
+                            .Then(Op.put(key, bytes("2"), PutOption.DEFAULT));
+            assertTrue(answerOf(follower, swap.commit()).isSucceeded());
+            assertEquals(List.of("2"), values("/follower/kv", GetOption.DEFAULT));
+            group.store(group.leader())
+                    .commit(Transaction.put(Bytes.utf8("/follower/kv"), Bytes.utf8("3")));
+            assertEquals(
+                    bytes("3"), answerOf(follower, kv.get(key)).getKvs().getFirst().getValue());
+        }
+    }
+
+    @Test
+    void aFollowerAloneServesALeaseAndAWatchOfItsKey() throws Exception {
+        String follower = group.follower();
+        ByteSequence key = bytes("/follower/leased");
+        var responses = new LinkedBlockingQueue<WatchResponse>();
+        try (Client only = clientOf(follower)) {
+            var leases = only.getLeaseClient();
+            long id = answerOf(follower, leases.grant(60)).getID();
+            var leased = PutOption.builder().withLeaseId(id).build();
+            var stored = answerOf(follower, only.getKVClient().put(key, bytes("1"), leased));
+            var from = WatchOption.builder().withRevision(stored.getHeader().getRevision()).build();
+            try (Watch.Watcher _ = only.getWatchClient().watch(key, from, responses::add)) {
+                assertEquals(id, nextEvent(responses).getKeyValue().getLease());
+                assertEquals(60, answerOf(follower, leases.keepAliveOnce(id)).getTTL());
+                var withKeys = LeaseOption.builder().withAttachedKeys().build();
+                assertEquals(
+                        List.of(key),
+                        answerOf(follower, leases.timeToLive(id, withKeys)).getKeys());
+                answerOf(follower, leases.revoke(id));
+                assertEquals(WatchEvent.EventType.DELETE, nextEvent(responses).getEventType());
+            }
+        }
+    }
+
+    private static Client clientOf(String member) throws IOException {
+        return group.jetcd().endpoints(group.url(member)).build();
+    }
+
+    /** Which that member must have given. */
+    private static <T extends Response> T answerOf(String member, CompletableFuture<T> call)
+            throws Exception {
+        T answer = get(call);
+        assertEquals(EtcdIds.ofMember(group.clusterId(), member), answer.getHeader().getMemberId());
+        return answer;
+    }
+
+    @Test
     void membersAndTheirStatusAreListed() throws Exception {
         var members = get(client.getClusterClient().listMember()).getMembers();
         assertEquals(group.ids(), members.stream().map(Member::getName).toList());
@@ -309,7 +369,7 @@ class JetcdIT {
     @Test
     void leadershipMovesToTheNamedMember() throws Exception {
         String successor = group.follower();
-        try (Client onLeader = group.jetcd().endpoints(group.url(group.leader())).build()) {
+        try (Client onLeader = clientOf(group.leader())) {
             get(onLeader.getMaintenanceClient().moveLeader(member(successor).getId()));
         }
         assertEquals(successor, group.leader());

@@ -15,6 +15,8 @@ import io.trireme.store.core.EntryBounds;
 import io.trireme.store.core.HistoryRetention;
 import io.trireme.store.core.SpaceQuota;
 import io.trireme.store.ratis.RatisStore;
+import io.trireme.store.ratis.TestGroup;
+import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreUpkeep;
 
 import org.junit.jupiter.api.AfterAll;
@@ -160,6 +162,22 @@ class QuotaIT {
             // Up to a tenth more may stay.
             eventually(() -> follower.status().compactionFloor().value() > present - 20 - 2);
             assertTrue(follower.status().compactionFloor().value() <= present - 20);
+        }
+    }
+
+    @Test
+    void historyIsGivenUpByAgeAndNotBefore() {
+        Duration age = Duration.ofSeconds(1);
+        var upkeep = new StoreUpkeep(SpaceQuota.DEFAULT, new HistoryRetention.Age(age.toMillis()));
+        try (var alone = new TestGroup(folder.resolve("age"), StoreLimits.DEFAULT, upkeep, 1)) {
+            RatisStore store = alone.store(alone.openAll().awaitLeader());
+            assertTrue(put(store, "/a"));
+            long begunNanos = System.nanoTime();
+            assertTrue(put(store, "/a"));
+            Revision present = store.currentRevision();
+            eventually(() -> store.status().compactionFloor().equals(present));
+            Duration kept = Duration.ofNanos(System.nanoTime() - begunNanos);
+            assertTrue(kept.compareTo(age) >= 0, kept::toString);
         }
     }
 }
