@@ -253,6 +253,10 @@ final class EtcdMetricsIT {
                 value(store, "etcd_mvcc_db_total_size_in_bytes")
                         > 0.95 * value(store, "etcd_server_quota_backend_bytes"),
                 () -> text(store));
+        // Its alert for a defragmentation compares these two.
+        assertEquals(
+                value(store, "etcd_mvcc_db_total_size_in_bytes"),
+                value(store, "etcd_mvcc_db_total_size_in_use_in_bytes"));
         double free = value(store, "trireme_store_disk_free_bytes");
         assertTrue(free > 0 && free <= value(store, "trireme_store_disk_size_bytes"));
     }
