@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Predicate;
@@ -53,17 +54,42 @@ final class DamagedFilesIT {
         requireRefusal("flip-member", "member"::equals);
     }
 
-    /** A server writes its tables when it stops. */
     @Test
     void flippedBitInATableIsRefusedAndTheMemberReplaced() throws Exception {
+        requireRefusalOfATable("flip-table", FileDamage::flipBit);
+    }
+
+    @Test
+    void tornTableIsRefusedAndTheMemberReplaced() throws Exception {
+        requireRefusalOfATable("torn-table", FileDamage::tear);
+    }
+
+    @Test
+    void flippedBitInACheckpointIsRefusedAndTheMemberReplaced() throws Exception {
+        requireRefusalOfACheckpoint(
+                "flip-checkpoint", name -> name.startsWith("MANIFEST"), FileDamage::flipBit);
+    }
+
+    @Test
+    void tornTableOfACheckpointIsRefusedAndTheMemberReplaced() throws Exception {
+        requireRefusalOfACheckpoint(
+                "torn-checkpoint", name -> name.endsWith(".sst"), FileDamage::tear);
+    }
+
+    /** One of the ways of {@link FileDamage}. */
+    private interface Harm {
+        FileDamage to(Path file) throws IOException;
+    }
+
+    /** A server writes its tables when it stops. */
+    private static void requireRefusalOfATable(String name, Harm harm) throws Exception {
         var cluster = servers.cluster();
-        try (var scenario = FaultScenario.start("flip-table", cluster)) {
+        try (var scenario = FaultScenario.start(name, cluster)) {
             String victim = cluster.others(cluster.requireLeader()).getFirst();
             scenario.during("a follower is stopped", () -> cluster.stop(victim));
-            damageAndRequireRefusal(
-                    "flip-table",
-                    victim,
-                    FileDamage.youngest(cluster.data(victim), name -> name.endsWith(".sst")));
+            Path state = cluster.data(victim).resolve("state");
+            Path table = FileDamage.youngest(state, file -> file.endsWith(".sst"));
+            damageAndRequireRefusal(name, victim, table, harm);
             scenario.during("it has refused to start", () -> {});
             scenario.during("it is replaced", () -> new Operator(cluster).replaceEnded(victim));
             scenario.judge();
@@ -71,19 +97,15 @@ final class DamagedFilesIT {
     }
 
     /** The log does not reach back behind a checkpoint, so a new member is sent one. */
-    @Test
-    void flippedBitInACheckpointIsRefusedAndTheMemberReplaced() throws Exception {
+    private static void requireRefusalOfACheckpoint(String name, Predicate<String> file, Harm harm)
+            throws Exception {
         var cluster = servers.cluster();
-        try (var scenario = FaultScenario.start("flip-checkpoint", cluster)) {
+        try (var scenario = FaultScenario.start(name, cluster)) {
             String victim = cluster.others(cluster.requireLeader()).getFirst();
             Checkpoints.writeUntilAllHaveOne(cluster, CHECKPOINT_LIMIT);
             scenario.during("kill -9 of a follower", () -> cluster.kill(victim));
-            damageAndRequireRefusal(
-                    "flip-checkpoint",
-                    victim,
-                    FileDamage.youngest(
-                            Checkpoints.newest(cluster.data(victim)).orElseThrow(),
-                            name -> name.startsWith("MANIFEST")));
+            Path checkpoint = Checkpoints.newest(cluster.data(victim)).orElseThrow();
+            damageAndRequireRefusal(name, victim, FileDamage.youngest(checkpoint, file), harm);
             scenario.during("it has refused to start", () -> {});
             scenario.during("it is replaced", () -> new Operator(cluster).replaceEnded(victim));
             scenario.judge();
@@ -99,9 +121,8 @@ final class DamagedFilesIT {
         try (var scenario = FaultScenario.start(name, cluster)) {
             String victim = cluster.others(cluster.requireLeader()).getFirst();
             scenario.during("kill -9 of a follower", () -> cluster.kill(victim));
-            var damage =
-                    damageAndRequireRefusal(
-                            name, victim, FileDamage.youngest(cluster.data(victim), file));
+            Path youngest = FileDamage.youngest(cluster.data(victim), file);
+            var damage = damageAndRequireRefusal(name, victim, youngest, FileDamage::flipBit);
             scenario.during("it has refused to start", () -> {});
             damage.undo();
             scenario.during("its restart with the file as it was", () -> servers.restart(victim));
@@ -109,11 +130,11 @@ final class DamagedFilesIT {
         }
     }
 
-    /** Flips a bit; the server must end by itself when it is started, and name the file. */
-    private static FileDamage damageAndRequireRefusal(String name, String victim, Path file)
-            throws Exception {
+    /** Damages a file; the server must end by itself when it is started, and name the file. */
+    private static FileDamage damageAndRequireRefusal(
+            String name, String victim, Path file, Harm harm) throws Exception {
         var cluster = servers.cluster();
-        var damage = FileDamage.flipBit(file);
+        var damage = harm.to(file);
         cluster.start(victim);
         var end = cluster.awaitEnd(victim, LIMIT);
         System.out.printf("%s: ended with %d: %s%n", name, end.exit(), end.err().strip());

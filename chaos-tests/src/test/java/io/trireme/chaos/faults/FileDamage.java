@@ -44,6 +44,17 @@ final class FileDamage {
     }
 
     /**
+     * Cuts off the second half of a file. It is made anew, since a table of the state and that of a
+     * checkpoint may be one file under two names, of which only this one is to be torn.
+     */
+    static FileDamage tear(Path file) throws IOException {
+        byte[] whole = Files.readAllBytes(file);
+        Files.delete(file);
+        Files.write(file, Arrays.copyOf(whole, whole.length / 2));
+        return new FileDamage(file, whole);
+    }
+
+    /**
      * Begins another entry behind the last of Ratis' open log file, as if the machine had stopped
      * while it was written: eight bytes of header, then entries of a size (seven bits a byte), that
      * many bytes and four of checksum, then zeros.
