@@ -6,6 +6,7 @@ import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Enrollment;
+import io.trireme.store.ratis.files.LogLock;
 import io.trireme.store.ratis.files.MemberStartException;
 import io.trireme.store.ratis.files.RaftFiles;
 import io.trireme.store.ratis.files.Snapshots;
@@ -37,34 +38,46 @@ record MemberStart(
         Path log,
         boolean hasLog) {
 
+    private static final String REMEDY =
+            "; replace this member (trireme store member --help), or restore a backup";
+
     /**
      * Checks state, newest checkpoint, vote and log.
      *
-     * @throws DataFolderException if one of them is damaged, or they do not fit together
+     * @throws DataFolderException if one of them is damaged, they do not fit together, or a member
+     *     runs on them
      * @throws MemberStartException if the member's address is in use
      */
     static MemberStart inspect(StoreConfig config, DataFolder folder) {
-        // First, since the files of a member that runs would look damaged.
-        StartFailure.requireFree(config);
         Path log = folder.raft().resolve(RaftSettings.groupId(config).getUuid().toString());
         boolean hasLog = Files.exists(log);
+        // The files of a member that runs would look damaged.
+        try (var _ = hasLog ? LogLock.take(folder, log) : null) {
+            StartFailure.requireFree(config);
+            RaftGroup group = RaftSettings.group(config, StoredPeers.read(log));
+            var enrollment = Enrollment.of(folder, config.joins(), hasLog);
+            var start = new MemberStart(config, folder, enrollment, group, log, hasLog);
+            start.requireWhole();
+            return start;
+        } catch (IOException e) {
+            throw StartFailure.explain(config, folder, e);
+        }
+    }
+
+    private void requireWhole() throws IOException {
         try (var rocks = new RocksFiles(folder.library(), config.limits())) {
             long applied = rocks.checkState(folder.state());
             // It may be sent to another member, who could not tell whose fault it is.
             Snapshots.newest(log.resolve("sm")).ifPresent(rocks::checkCheckpoint);
-            RaftGroup group = RaftSettings.group(config, StoredPeers.read(log));
             if (hasLog) {
-                RaftFiles.check(log, applied, voters(config, group), changed(group));
-            }
-            var enrollment = Enrollment.of(folder, config.joins(), hasLog);
-            if (!hasLog && (applied >= 0 || enrollment.takesPart())) {
+                RaftFiles.check(log, applied, voters(), changed());
+            } else if (applied >= 0 || enrollment.takesPart()) {
                 throw new DataFolderException(
                         "the raft log in %s is missing, and this member took part already"
                                 .formatted(log));
             }
-            return new MemberStart(config, folder, enrollment, group, log, hasLog);
-        } catch (IOException e) {
-            throw StartFailure.explain(config, folder, e);
+        } catch (DataFolderException e) {
+            throw new DataFolderException(e.getMessage() + REMEDY, e);
         }
     }
 
@@ -77,7 +90,7 @@ record MemberStart(
     }
 
     /** Who may have got this member's vote, as far as is known. */
-    private static Set<String> voters(StoreConfig config, RaftGroup group) {
+    private Set<String> voters() {
         return Stream.concat(
                         config.peers().keySet().stream(),
                         group.getPeers().stream().map(peer -> peer.getId().toString()))
@@ -85,7 +98,7 @@ record MemberStart(
     }
 
     /** Whether members were changed, so that a vote may be of one who left since. */
-    private static boolean changed(RaftGroup group) {
+    private boolean changed() {
         return group.getPeers().stream().anyMatch(peer -> peer.getPriority() > 0);
     }
 }

@@ -2,6 +2,7 @@ package io.trireme.store.ratis;
 
 import io.trireme.store.StoreException;
 import io.trireme.store.ratis.files.DataDisk;
+import io.trireme.store.ratis.files.MemberRemovedException;
 import io.trireme.store.ratis.files.StartFailure;
 
 import org.slf4j.Logger;
@@ -37,7 +38,11 @@ final class ServingState {
         if (!fault.complete(why)) {
             return false;
         }
-        LOG.atError().addKeyValue("member", member).setCause(why).log("store fault");
+        if (why instanceof MemberRemovedException) {
+            LOG.atWarn().addKeyValue("member", member).log("the member was removed, and stops");
+        } else {
+            LOG.atError().addKeyValue("member", member).setCause(why).log("store fault");
+        }
         return true;
     }
 

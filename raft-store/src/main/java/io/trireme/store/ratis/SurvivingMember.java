@@ -10,6 +10,7 @@ import io.trireme.store.core.RowView;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.LogLock;
 import io.trireme.store.ratis.files.RaftFiles;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.rows.Applied;
@@ -25,8 +26,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -45,10 +44,10 @@ public final class SurvivingMember implements AutoCloseable {
     private final DataFolder.Identity identity;
     private final Path group;
     private final DataFolder folder;
-    private final Lock lock;
+    private final LogLock lock;
 
     private SurvivingMember(
-            DataFolder.Identity identity, Path group, DataFolder folder, Lock lock) {
+            DataFolder.Identity identity, Path group, DataFolder folder, LogLock lock) {
         this.identity = identity;
         this.group = group;
         this.folder = folder;
@@ -69,46 +68,7 @@ public final class SurvivingMember implements AutoCloseable {
         if (!Files.isDirectory(group.resolve("current"))) {
             throw new DataFolderException("the raft log in " + group + " is missing");
         }
-        return new SurvivingMember(identity, group, folder, lock(root, group));
-    }
-
-    /**
-     * As a running server holds it.
-     *
-     * @param made whether a clean stop had left no file
-     */
-    private record Lock(Path file, FileChannel channel, boolean made) implements AutoCloseable {
-        @Override
-        public void close() throws IOException {
-            channel.close();
-            if (made) {
-                Files.deleteIfExists(file);
-            }
-        }
-    }
-
-    private static Lock lock(Path root, Path group) throws IOException {
-        Path file = group.resolve("in_use.lock");
-        boolean made = Files.notExists(file);
-        var channel = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
-        try {
-            FileLock held = channel.tryLock();
-            if (held != null) {
-                return new Lock(file, channel, made);
-            }
-        } catch (OverlappingFileLockException e) {
-            channel.close();
-            throw new DataFolderException(inUse(root), e);
-        } catch (IOException | RuntimeException e) {
-            channel.close();
-            throw e;
-        }
-        channel.close();
-        throw new DataFolderException(inUse(root));
-    }
-
-    private static String inUse(Path root) {
-        return "data folder " + root + " is in use: a server runs on it; stop it first";
+        return new SurvivingMember(identity, group, folder, LogLock.take(folder, group));
     }
 
     public String clusterId() {
@@ -177,7 +137,10 @@ public final class SurvivingMember implements AutoCloseable {
     public Recovered backup(Path scratch, Path file, Instant now) throws IOException {
         try {
             Files.createDirectories(scratch);
-            copyState(scratch.resolve("state"));
+            State newest = newestState(scratch);
+            if (newest.index() >= 0) {
+                copy(newest.folder(), scratch.resolve("state"));
+            }
             try (var rows =
                     RocksRows.open(
                             scratch.resolve("state"),
@@ -192,17 +155,35 @@ public final class SurvivingMember implements AutoCloseable {
         }
     }
 
+    /**
+     * Reads all that {@link #backup} would.
+     *
+     * @param scratch a folder for RocksDB's code; it is deleted afterwards
+     * @throws DataFolderException if any of it is damaged
+     */
+    public void check(Path scratch) throws IOException {
+        try {
+            RaftFiles.readAfter(newestState(scratch).index(), group, _ -> {});
+        } finally {
+            DataFolder.deleteTree(scratch);
+        }
+    }
+
+    /**
+     * @param index of the last entry that it holds, or -1
+     */
+    private record State(Path folder, long index) {}
+
     /** A checkpoint that is newer than the state was received just before the member stopped. */
-    private void copyState(Path target) throws IOException {
-        try (var rocks = new RocksFiles(target.resolveSibling("native"), StoreLimits.DEFAULT)) {
-            long live = rocks.checkState(folder.state());
-            Optional<Path> checkpoint = Snapshots.newest(group.resolve("sm"));
-            if (checkpoint.isPresent() && Snapshots.entryOf(checkpoint.get()).getIndex() > live) {
-                rocks.checkCheckpoint(checkpoint.get());
-                copy(checkpoint.get(), target);
-            } else if (live >= 0) {
-                copy(folder.state(), target);
-            }
+    private State newestState(Path scratch) throws IOException {
+        try (var rocks = new RocksFiles(scratch.resolve("native"), StoreLimits.DEFAULT)) {
+            var live = new State(folder.state(), rocks.checkState(folder.state()));
+            Optional<State> received =
+                    Snapshots.newest(group.resolve("sm"))
+                            .map(path -> new State(path, Snapshots.entryOf(path).getIndex()))
+                            .filter(checkpoint -> checkpoint.index() > live.index());
+            received.map(State::folder).ifPresent(rocks::checkCheckpoint);
+            return received.orElse(live);
         }
     }
 

@@ -121,7 +121,7 @@ class DataFolderIT {
     void aMissingStateFileIsRefused() throws IOException {
         StoreConfig config = writeSome(200);
         Files.delete(largest(config.dataFolder().resolve("state"), ".sst"));
-        assertRefused(config, "damaged");
+        assertRefused(config, "replace this member");
     }
 
     @Test
@@ -274,6 +274,15 @@ class DataFolderIT {
                 var refused = assertThrows(MemberStartException.class, () -> open(config));
                 assertTrue(refused.getMessage().contains("in use"), refused.getMessage());
             }
+        }
+    }
+
+    @Test
+    void aFolderOnWhichAMemberRunsIsRefused() {
+        StoreConfig config = writeSome(1);
+        try (var _ = open(config)) {
+            var refused = assertThrows(DataFolderException.class, () -> open(config));
+            assertTrue(refused.getMessage().contains("a server runs on it"), refused::getMessage);
         }
     }
 

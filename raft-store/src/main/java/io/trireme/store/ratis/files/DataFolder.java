@@ -168,7 +168,7 @@ public final class DataFolder {
                             .formatted(root, found.isEmpty() ? "none" : found.getFirst(), FORMAT));
         }
         throw new DataFolderException(
-                "data folder %s belongs to %s, %s, but this is %s, %s"
+                "data folder %s belongs to %s, %s, but this is %s, %s; check its name, cluster-id and data-dir"
                         .formatted(
                                 root,
                                 found.get(1),
