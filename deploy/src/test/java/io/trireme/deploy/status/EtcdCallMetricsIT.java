@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +48,7 @@ final class EtcdCallMetricsIT {
         var files = pki.issueEtcdClient();
         var tls =
                 new EtcdTls(files.ca(), folder.resolve("a-etcd.crt"), folder.resolve("a-etcd.key"));
-        var bind = new InetSocketAddress("127.0.0.1", 0);
+        var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         door = EtcdServer.open(new EtcdConfig("metrics", bind, Map.of(), tls), store);
         client =
                 MembersClient.open(
