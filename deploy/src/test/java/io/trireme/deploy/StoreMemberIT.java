@@ -211,6 +211,19 @@ final class StoreMemberIT {
             assertEquals("1", value(members.open("server-1")));
         }
         command.assertSaid(EXIT_CONFIG, fresh + " is not empty", recover);
+        try (Stream<Path> files = Files.list(data.resolve("state"))) {
+            Path table =
+                    files.filter(one -> one.toString().endsWith(".sst")).findAny().orElseThrow();
+            Files.writeString(table, "torn");
+        }
+        command.assertSaid(
+                EXIT_DAMAGED,
+                "is damaged",
+                "store",
+                "recover",
+                data.toString(),
+                "--backup=" + folder.resolve("other"),
+                "--dry-run");
         Files.delete(data.resolve("member"));
         command.assertSaid(
                 EXIT_DAMAGED,

@@ -87,7 +87,7 @@ public final class RunningCluster implements AutoCloseable {
     /**
      * Runs a command of {@code ./trireme} on this cluster and returns how it ended.
      *
-     * @param command such as {@code up}, {@code status}
+     * @param command such as {@code up}, {@code store member list}
      */
     public Result trireme(String command, String... options)
             throws IOException, InterruptedException {
@@ -100,8 +100,7 @@ public final class RunningCluster implements AutoCloseable {
     }
 
     private String[] arguments(String command, String... options) {
-        var arguments = new ArrayList<String>();
-        arguments.add(command);
+        var arguments = new ArrayList<>(List.of(command.split(" ")));
         arguments.add("--dir=" + folder());
         arguments.add("--kubeconfig=" + kubeconfig());
         arguments.addAll(List.of(options));
@@ -197,6 +196,11 @@ public final class RunningCluster implements AutoCloseable {
 
     private Path folder() {
         return root.resolve("cluster");
+    }
+
+    /** A server's data folder. */
+    public Path data(String server) {
+        return folder().resolve(server).resolve("data");
     }
 
     public Path kubeconfig() {

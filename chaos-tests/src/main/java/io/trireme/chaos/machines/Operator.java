@@ -24,10 +24,7 @@ import java.util.Optional;
  * looks what became of a call that failed, and asks again.
  */
 public final class Operator {
-    /**
-     * To start and to take in up to 20,000 entries behind its snapshot, each flushed by itself, a
-     * new member has needed more than 90 s on a crowded machine.
-     */
+    /** For a new member to start and to copy, on a crowded machine. */
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
     private static final Duration CALL_LIMIT = Duration.ofSeconds(20);

@@ -59,21 +59,42 @@ public final class ClusterReadiness {
         long start = System.nanoTime();
         try (var http =
                 HttpClient.newBuilder().sslContext(tls).connectTimeout(REQUEST_LIMIT).build()) {
-            String missing = missing(http, start, progress);
-            while (!missing.isEmpty()) {
-                refuseDeadProcesses();
-                if (System.nanoTime() - start > limit.toNanos()) {
-                    throw new IOException(
-                            "not ready after "
-                                    + limit.toSeconds()
-                                    + " s: "
-                                    + missing
-                                    + "; see: ./trireme logs");
-                }
-                Thread.sleep(POLL);
-                missing = missing(http, start, progress);
-            }
+            await(cluster.processNames(), limit, () -> missing(http, start, progress));
         }
+    }
+
+    /**
+     * Waits until one server answers, ready or not.
+     *
+     * @throws IOException if its process ended or the time is over
+     */
+    public void awaitAnswer(String server, Duration limit)
+            throws IOException, InterruptedException {
+        await(List.of(server), limit, () -> answers(server) ? "" : server + " does not answer");
+    }
+
+    /** What is missing, in words; empty when nothing is. */
+    private interface Look {
+        String missing() throws IOException, InterruptedException;
+    }
+
+    private void await(List<String> processes, Duration limit, Look look)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        for (String missing = look.missing(); !missing.isEmpty(); missing = look.missing()) {
+            refuseDead(processes);
+            if (System.nanoTime() - start > limit.toNanos()) {
+                throw new IOException(
+                        "not ready after %d s: %s; see: ./trireme logs"
+                                .formatted(limit.toSeconds(), missing));
+            }
+            Thread.sleep(POLL);
+        }
+    }
+
+    private boolean answers(String server) throws IOException, InterruptedException {
+        return reader.read().servers().stream()
+                .anyMatch(one -> one.name().equals(server) && one.raft().isPresent());
     }
 
     /**
@@ -153,8 +174,8 @@ public final class ClusterReadiness {
                                         && condition.path("status").asString("").equals("True"));
     }
 
-    private void refuseDeadProcesses() throws IOException {
-        for (String name : cluster.processNames()) {
+    private void refuseDead(List<String> processes) throws IOException {
+        for (String name : processes) {
             if (cluster.findProcess(name).isEmpty()) {
                 throw new IOException(
                         name

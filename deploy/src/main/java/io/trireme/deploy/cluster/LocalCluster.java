@@ -283,9 +283,30 @@ public final class LocalCluster {
     /** Starts a process unless it runs; returns its handle either way. */
     public ProcessHandle start(String name) throws IOException {
         var running = findProcess(name);
-        if (running.isPresent()) {
-            return running.get();
+        return running.isPresent() ? running.get() : launch(name, List.of());
+    }
+
+    /**
+     * Starts a server as one that waits to be added to the store.
+     *
+     * @throws ConfigException if there is no such server, or it runs
+     */
+    public ProcessHandle startJoining(String server) throws IOException {
+        if (!hasServer(server)) {
+            throw new ConfigException("the cluster in %s has no %s".formatted(folder, server));
         }
+        if (findProcess(server).isPresent()) {
+            throw new ConfigException(
+                    "%s runs; first: ./trireme store member remove %s".formatted(server, server));
+        }
+        return launch(server, List.of("--join=true"));
+    }
+
+    public boolean hasServer(String name) {
+        return layout.servers().stream().anyMatch(server -> server.name().equals(name));
+    }
+
+    private ProcessHandle launch(String name, List<String> overrides) throws IOException {
         var command = new ArrayList<String>();
         // Its own session, so that closing the terminal or Ctrl-C does not stop the cluster.
         if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
@@ -293,6 +314,7 @@ public final class LocalCluster {
         }
         command.add(launcher.toString());
         command.addAll(argumentsOf(name));
+        command.addAll(overrides);
         var builder = new ProcessBuilder(command);
         builder.environment().put("TRIREME_LOG_FILE", logFile(name).toString());
         builder.environment().put("TRIREME_NO_BUILD", "1");

@@ -13,6 +13,7 @@ import io.trireme.deploy.pki.RequestSigner;
 import io.trireme.store.etcd.EtcdStartException;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.DiskFullException;
+import io.trireme.store.ratis.files.MemberRemovedException;
 import io.trireme.store.ratis.files.MemberStartException;
 
 import org.slf4j.Logger;
@@ -123,7 +124,9 @@ public final class ServerCommand implements Callable<Integer> {
         var err = spec.commandLine().getErr();
         err.println("trireme: the server ends: " + fault.getMessage());
         err.flush();
-        log.atError().setCause(fault).log("the server met a fault, the process ends");
+        if (!(fault instanceof MemberRemovedException)) {
+            log.atError().setCause(fault).log("the server met a fault, the process ends");
+        }
         Runtime.getRuntime().halt(exitCode(fault));
     }
 

@@ -1,9 +1,11 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.cluster.ClusterLayout;
+import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.store.Members;
+import io.trireme.store.etcd.EtcdTls;
 import io.trireme.store.etcd.MembersClient;
 import io.trireme.store.etcd.MembersClient.Listed;
 
@@ -16,6 +18,7 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -29,8 +32,8 @@ import java.util.concurrent.TimeoutException;
         name = "member",
         description = {
             "Lists and changes the members of a running cluster's store, one at a time.",
-            "To replace one whose data are lost: stop it, remove it, empty its data folder,",
-            "start it with --join=true, add it, and promote it."
+            "To replace one whose data are lost or damaged: remove it, empty its data folder,",
+            "start it with join: true (of a local cluster: up --join NAME), add it, promote it."
         },
         mixinStandardHelpOptions = true)
 public final class StoreMemberCommand implements Runnable {
@@ -197,7 +200,7 @@ public final class StoreMemberCommand implements Runnable {
             @Parameters(paramLabel = "NAME", description = "the server's name") String name,
             @Option(names = "--dry-run", description = "say what would be done, and end")
                     boolean dryRun)
-            throws IOException {
+            throws IOException, InterruptedException {
         try (var client = connect()) {
             List<Listed> members = client.list();
             Listed member = require(members, name);
@@ -206,34 +209,56 @@ public final class StoreMemberCommand implements Runnable {
             }
             say("%s is taken out of the cluster for good.".formatted(name));
             if (member.member().learner()) {
-                say("It is not told: stop its server. Its data folder is of no use afterwards.");
+                say("It is not told: stop its server, unless that is one of `up`.");
+                say("Its data folder is of no use afterwards.");
             } else {
-                say(
-                        "Its server stops, and refuses to start on its data folder, which is of no use");
-                say("afterwards. If it leads, another does first.");
+                say("Its server stops within seconds; if it leads, another does first.");
+                say("Its data folder is of no use afterwards.");
             }
             quorum(members, member.member().learner() ? 0 : -1);
             if (!ends(dryRun)) {
                 print(client.remove(member.number()));
+                stopIfLocal(name);
             }
             return 0;
         }
     }
 
+    /** By itself it would end only when it has missed its leader, and a learner never. */
+    private void stopIfLocal(String name) throws IOException, InterruptedException {
+        if (cluster.server().isEmpty()) {
+            LocalCluster local = cluster.local();
+            try (var _ = LocalCluster.lock(local.folder())) {
+                if (local.hasServer(name)) {
+                    local.stop(List.of(name), this::say);
+                }
+            }
+        }
+    }
+
     /** To a server that knows a quorum; changes go to that one only, so that none is sent twice. */
     private MembersClient connect() throws IOException {
-        return cluster.doors()
-                .firstAnswer(
-                        (door, tls) -> {
-                            var client = MembersClient.open(door, tls, LIMIT);
-                            try {
-                                client.list();
-                                return client;
-                            } catch (IOException e) {
-                                client.close();
-                                throw e;
-                            }
-                        });
+        EtcdDoors doors = cluster.doors();
+        try {
+            return doors.firstAnswer(StoreMemberCommand::openWithQuorum);
+        } catch (IOException e) {
+            throw new IOException(
+                    "no server answers with a quorum (%s); if that is lost for good, see: store recover --help"
+                            .formatted(e.getMessage()),
+                    e);
+        }
+    }
+
+    private static MembersClient openWithQuorum(InetSocketAddress door, EtcdTls tls)
+            throws IOException {
+        var client = MembersClient.open(door, tls, LIMIT);
+        try {
+            client.list();
+            return client;
+        } catch (IOException e) {
+            client.close();
+            throw e;
+        }
     }
 
     private String addressOf(String name) throws IOException {

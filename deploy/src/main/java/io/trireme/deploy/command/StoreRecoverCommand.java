@@ -32,6 +32,8 @@ import java.util.concurrent.Callable;
         },
         mixinStandardHelpOptions = true)
 public final class StoreRecoverCommand implements Callable<Integer> {
+    private static final String SCRATCH = "trireme-recover-";
+
     @Spec private CommandSpec spec;
     @Mixin private RestoreOptions restore;
 
@@ -78,6 +80,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
                 spec.commandLine().getErr().println("trireme: " + room.shortage().get());
                 return ServerCommand.EXIT_DISK_FULL;
             }
+            survivor.check(Files.createTempDirectory(place, SCRATCH));
             return restore.ends() ? 0 : recover(survivor, place);
         } catch (BackupFileException | DataFolderException e) {
             spec.commandLine().getErr().println("trireme: " + e.getMessage());
@@ -109,7 +112,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
     }
 
     private int recover(SurvivingMember survivor, Path place, Use use) throws IOException {
-        Path scratch = Files.createTempDirectory(place, "trireme-recover-");
+        Path scratch = Files.createTempDirectory(place, SCRATCH);
         Path backup = scratch.resolve("backup");
         try {
             SurvivingMember.Recovered recovered =

@@ -24,6 +24,8 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 
+import javax.net.ssl.SSLContext;
+
 /** Starts the local cluster, or what of it does not run, and waits until it serves. */
 @Command(
         name = "up",
@@ -66,6 +68,14 @@ public final class UpCommand implements Callable<Integer> {
             description = "how many seconds to wait until all is ready (default: ${DEFAULT-VALUE})")
     private int waitSeconds = 120;
 
+    @Option(
+            names = "--join",
+            paramLabel = "NAME",
+            description =
+                    "start only this server, which was removed and whose data folder is gone, and"
+                            + " end when it waits for store member add")
+    private Optional<String> joining = Optional.empty();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (servers.isPresent() && !SERVER_COUNTS.contains(servers.get())) {
@@ -78,12 +88,21 @@ public final class UpCommand implements Callable<Integer> {
         if (port.orElse(0) < 0 || port.orElse(0) > 65_535) {
             throw new ConfigException("--port must be from 0 to 65535, not " + port.get());
         }
+        var out = spec.commandLine().getOut();
+        if (joining.isPresent()) {
+            join(joining.get(), out);
+        } else {
+            up(out);
+        }
+        out.flush();
+        return 0;
+    }
+
+    private void up(PrintWriter out) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         var clock = InstantSource.system();
-        var out = spec.commandLine().getOut();
         var cluster = start(clock, out);
-        var admin = cluster.admin();
-        var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
+        var tls = tls(cluster);
         try (var reader = StatusReader.of(cluster, tls)) {
             var readiness = new ClusterReadiness(cluster, reader, tls);
             readiness.await(Duration.ofSeconds(waitSeconds), (what, how) -> line(out, what, how));
@@ -94,8 +113,24 @@ public final class UpCommand implements Callable<Integer> {
         out.println("Next:");
         out.println("  export KUBECONFIG=" + ShellText.quoted(cluster.kubeconfig().toString()));
         out.println("  kubectl get nodes -o wide");
-        out.flush();
-        return 0;
+    }
+
+    private void join(String server, PrintWriter out) throws IOException, InterruptedException {
+        var cluster = LocalCluster.require(options.place());
+        try (var _ = LocalCluster.lock(cluster.folder())) {
+            line(out, server, "started, pid " + cluster.startJoining(server).pid());
+        }
+        var tls = tls(cluster);
+        try (var reader = StatusReader.of(cluster, tls)) {
+            new ClusterReadiness(cluster, reader, tls)
+                    .awaitAnswer(server, Duration.ofSeconds(waitSeconds));
+        }
+        out.println("It waits. Next: ./trireme store member add " + server);
+    }
+
+    private static SSLContext tls(LocalCluster cluster) {
+        var admin = cluster.admin();
+        return TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
     }
 
     private LocalCluster start(InstantSource clock, PrintWriter out) throws IOException {

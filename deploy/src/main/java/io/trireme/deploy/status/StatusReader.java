@@ -74,7 +74,11 @@ public final class StatusReader implements AutoCloseable {
             return down(server, server.down());
         }
         try {
-            return parse(server, client.get(server.api(), StatusRoutes.STATUS));
+            JsonNode answer = client.get(server.api(), StatusRoutes.STATUS);
+            String name = answer.required("name").asString();
+            return name.equals(server.name())
+                    ? parse(server, answer)
+                    : down(server, "its API is not known: " + name + " answers at that address");
         } catch (IOException | JacksonException e) {
             return down(server, e.getMessage());
         }
