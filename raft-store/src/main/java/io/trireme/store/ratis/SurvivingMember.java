@@ -146,7 +146,7 @@ public final class SurvivingMember implements AutoCloseable {
                             scratch.resolve("state"),
                             scratch.resolve("native"),
                             StoreLimits.DEFAULT)) {
-                TermIndex start = applied(rows).orElse(TermIndex.valueOf(0, -1));
+                TermIndex start = Applied.of(rows).orElse(TermIndex.valueOf(0, -1));
                 long last = replay(rows, start).getIndex();
                 return new Recovered(write(rows, file, now), last - start.getIndex());
             }
@@ -197,15 +197,9 @@ public final class SurvivingMember implements AutoCloseable {
         }
     }
 
-    private static Optional<TermIndex> applied(RocksRows rows) {
-        try (RowView view = rows.view()) {
-            return Applied.read(view);
-        }
-    }
-
     private TermIndex replay(RocksRows rows, TermIndex start) throws IOException {
         RaftFiles.readAfter(start.getIndex(), group, entry -> apply(rows, entry));
-        return applied(rows).orElse(start);
+        return Applied.of(rows).orElse(start);
     }
 
     private static void apply(RocksRows rows, LogEntryProto proto) {

@@ -31,10 +31,10 @@ public final class Applied {
                 });
     }
 
-    /** The index of the last entry that the rows hold, or -1. */
-    public static long index(RocksRows rows) {
+    /** The last entry that the rows hold now. */
+    public static Optional<TermIndex> of(RocksRows rows) {
         try (RowView view = rows.view()) {
-            return read(view).map(TermIndex::getIndex).orElse(-1L);
+            return read(view);
         }
     }
 

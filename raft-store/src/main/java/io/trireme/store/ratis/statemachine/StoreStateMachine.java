@@ -91,7 +91,7 @@ public final class StoreStateMachine extends BaseStateMachine {
 
     /** A checkpoint that is newer than the live rows was received just before a crash. */
     private void recover() {
-        Optional<TermIndex> live = liveApplied();
+        Optional<TermIndex> live = Applied.of(rows);
         Optional<Path> newest = snapshots.latestFolder();
         if (newest.isPresent()
                 && live.map(entry -> entry.getIndex() < indexOf(newest.get())).orElse(true)) {
@@ -106,17 +106,11 @@ public final class StoreStateMachine extends BaseStateMachine {
         return Snapshots.entryOf(checkpoint).getIndex();
     }
 
-    private Optional<TermIndex> liveApplied() {
-        try (RowView view = rows.view()) {
-            return Applied.read(view);
-        }
-    }
-
     private void restore(Path checkpoint) {
         Path fresh = state.folder().stateNew();
         Snapshots.copy(checkpoint, fresh);
         state.replaceRows(fresh);
-        TermIndex entry = liveApplied().orElseThrow();
+        TermIndex entry = Applied.of(rows).orElseThrow();
         Invariant.check(
                 entry.equals(Snapshots.entryOf(checkpoint)),
                 "a checkpoint holds the entry that its name says");

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /** An entry of the log that changes more than is held in memory, on RocksDB. */
@@ -98,13 +99,13 @@ class EntryWriteTest {
         assertEquals(KEYS, count(rows));
         rows.close();
         rows = open();
-        assertEquals(-1, Applied.index(rows));
+        assertEquals(Optional.empty(), Applied.of(rows));
         assertEquals(0, count(rows));
         rows.close();
         // What is left is an empty state like any other.
         rows = open();
         apply(new Command.GrantLease(LEASE, 60));
-        assertEquals(sequence, Applied.index(rows));
+        assertEquals(sequence, Applied.of(rows).orElseThrow().getIndex());
     }
 
     @Test
@@ -120,7 +121,7 @@ class EntryWriteTest {
         }
         background.join();
         try (var copy = RocksRows.open(checkpoint, folder.resolve("native"), StoreLimits.DEFAULT)) {
-            assertEquals(sequence, Applied.index(copy));
+            assertEquals(sequence, Applied.of(copy).orElseThrow().getIndex());
             assertEquals(0, count(copy));
         }
     }

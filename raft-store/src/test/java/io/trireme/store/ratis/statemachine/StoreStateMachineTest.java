@@ -95,7 +95,7 @@ class StoreStateMachineTest {
         }
         assertEquals(0, state.leases().remainingSeconds(LEASE));
         assertEquals(index, state.applied().value());
-        assertEquals(index, Applied.index(state.rows()));
+        assertEquals(index, Applied.of(state.rows()).orElseThrow().getIndex());
     }
 
     private CommandOutcome apply(Command command) {
