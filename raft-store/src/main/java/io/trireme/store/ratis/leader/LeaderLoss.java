@@ -41,6 +41,12 @@ public final class LeaderLoss {
     /** The members stand for election one after the other ({@link Rivals}). */
     private static final long TURN_MILLIS = 150;
 
+    /** An election that has no winner after so long is taken to have failed. */
+    private static final long RETRY_MILLIS = 200;
+
+    /** Together as long as the election timeout, which then takes over. */
+    private static final int RETRIES = 6;
+
     private final String self;
     private final LeaderSignal signal;
     private final AtomicBoolean looking = new AtomicBoolean();
@@ -75,6 +81,7 @@ public final class LeaderLoss {
                 int turn = new Rivals(own).ahead(leader);
                 signal.await(seen, TimeUnit.MILLISECONDS.toNanos(TURN_MILLIS * turn));
                 elect(leader);
+                retry(leader);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -85,6 +92,36 @@ public final class LeaderLoss {
         } finally {
             looking.set(false);
         }
+    }
+
+    /**
+     * On a slow machine turns overlap, so that votes are split or a shorter log stands first; all
+     * would then wait for one or two election timeouts. The first in turn stands again, and alone.
+     * It asks for pre-votes, which a winner that it has not heard of yet refuses.
+     */
+    private void retry(RaftPeerId lost) throws IOException, InterruptedException {
+        RaftServer.Division division = own.get();
+        for (int i = 0; i < RETRIES; i++) {
+            long seen = signal.changes();
+            if (!isVacant(division.getInfo().getLeaderId(), lost)) {
+                return;
+            }
+            signal.await(seen, TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
+            if (mayRetry(division, lost) && new Rivals(own).ahead(lost) == 0) {
+                synchronized (division) {
+                    if (mayRetry(division, lost)) {
+                        RatisInternals.timeOut(division);
+                    }
+                }
+            }
+        }
+    }
+
+    private static boolean mayRetry(RaftServer.Division division, RaftPeerId lost) {
+        DivisionInfo now = division.getInfo();
+        return now.getLifeCycleState().isRunning()
+                && division.getRaftConf().getPeer(division.getId()) != null
+                && stands(now.isFollower(), now.getLeaderId(), lost);
     }
 
     private boolean refuses(InetSocketAddress address, long seen)
@@ -109,7 +146,11 @@ public final class LeaderLoss {
      *     of its own that nobody wanted while the leader lived
      */
     static boolean stands(boolean follower, RaftPeerId known, RaftPeerId lost) {
-        return follower && (known == null || known.equals(lost));
+        return follower && isVacant(known, lost);
+    }
+
+    private static boolean isVacant(RaftPeerId known, RaftPeerId lost) {
+        return known == null || known.equals(lost);
     }
 
     private void elect(RaftPeerId leader) throws IOException {

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The other followers of a lost leader, any of which may stand for election. Nobody votes for whose
  * log lacks an entry of its own (Raft §5.4.1), and an election in vain takes the others their turn:
- * it begins a term in which they wait for the election timeout. So the longest log goes first.
+ * it begins a term in which they must ask anew. So the longest log goes first.
  */
 final class Rivals {
     /** Who has not answered by then counts as if its log were like this member's. */

@@ -53,6 +53,10 @@ final class TestFollower implements AutoCloseable {
         first = group;
     }
 
+    StoreConfig config() {
+        return config;
+    }
+
     RaftPeer self() {
         return group.getPeer(RaftPeerId.valueOf(config.self()));
     }
