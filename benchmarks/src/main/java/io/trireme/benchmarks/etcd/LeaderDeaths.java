@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
@@ -15,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * How long writes are out after {@code kill -9} of the Raft leader, of etcd with its default
  * timeouts and of Trireme's store; prints a table for docs/benchmarks.md, and the exit code is 1
- * when a goal is missed. Arguments: {@code kills=} of each (50), {@code folder=}. They take turns,
- * with {@value #BLOCK} kills of fresh members each.
+ * when a goal is missed. Arguments: {@code kills=} of each (50), {@code of=} (both), {@code
+ * folder=}. They take turns, with {@value #BLOCK} kills of fresh members each.
  */
 public final class LeaderDeaths {
     private static final int BLOCK = 10;
@@ -38,13 +39,15 @@ public final class LeaderDeaths {
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        var given = Arguments.parse(arguments, Map.of("kills", "50"));
+        var given = Arguments.parse(arguments, Map.of("kills", "50", "of", Contender.ALL));
         var deaths = new LeaderDeaths(System.out, given.folder());
-        System.exit(deaths.measure(given.count("kills")) ? 0 : 1);
+        boolean met = deaths.measure(given.count("kills"), given.some("of", Contender.class));
+        System.exit(met ? 0 : 1);
     }
 
-    /** Whether all goals are met. */
-    private boolean measure(int kills) throws IOException, InterruptedException {
+    /** Whether all goals are met; of one contender alone there are only its kills. */
+    private boolean measure(int kills, Collection<Contender> contenders)
+            throws IOException, InterruptedException {
         out.println("Machine: " + Machine.describe());
         out.printf(
                 Locale.ROOT,
@@ -54,9 +57,12 @@ public final class LeaderDeaths {
                 parent);
         for (int done = 0; done < kills; done += BLOCK) {
             int block = Math.min(BLOCK, kills - done);
-            for (Contender contender : Contender.values()) {
+            for (Contender contender : contenders) {
                 RunFolder.use(parent, out, places -> killAll(contender, places, block));
             }
+        }
+        if (contenders.size() < Contender.values().length) {
+            return true;
         }
         out.println();
         out.println(comparison.table());
@@ -79,6 +85,9 @@ public final class LeaderDeaths {
                     print(contender, kill, atLeader, outage);
                 }
                 comparison.add(contender, elections.needless(), writes.failed());
+                out.printf(
+                        "%-8s %d writes failed, %d elections without a kill%n",
+                        contender.title, writes.failed(), elections.needless());
             }
         }
     }
