@@ -144,8 +144,11 @@ final class EtcdMetricsIT {
     }
 
     private static double value(RatisStore store, String sample) {
-        return text(store)
-                .lines()
+        return value(text(store), sample);
+    }
+
+    private static double value(String scrape, String sample) {
+        return scrape.lines()
                 .filter(line -> line.startsWith(sample + " "))
                 .mapToDouble(line -> Double.parseDouble(line.substring(sample.length() + 1)))
                 .findFirst()
@@ -254,9 +257,10 @@ final class EtcdMetricsIT {
                         > 0.95 * value(store, "etcd_server_quota_backend_bytes"),
                 () -> text(store));
         // Its alert for a defragmentation compares these two.
+        String scrape = text(store);
         assertEquals(
-                value(store, "etcd_mvcc_db_total_size_in_bytes"),
-                value(store, "etcd_mvcc_db_total_size_in_use_in_bytes"));
+                value(scrape, "etcd_mvcc_db_total_size_in_bytes"),
+                value(scrape, "etcd_mvcc_db_total_size_in_use_in_bytes"));
         double free = value(store, "trireme_store_disk_free_bytes");
         assertTrue(free > 0 && free <= value(store, "trireme_store_disk_size_bytes"));
     }
