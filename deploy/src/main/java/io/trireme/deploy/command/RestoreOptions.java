@@ -186,6 +186,10 @@ final class RestoreOptions {
         return BackupText.ends(spec.commandLine().getOut(), dryRun);
     }
 
+    boolean isDryRun() {
+        return dryRun;
+    }
+
     private Revision firstRevision(BackupSummary summary) {
         long bumpMax = REVISION_MAX - summary.revision().value();
         if (bump < 1 || bump > bumpMax) {

@@ -80,7 +80,9 @@ public final class StoreRecoverCommand implements Callable<Integer> {
                 spec.commandLine().getErr().println("trireme: " + room.shortage().get());
                 return ServerCommand.EXIT_DISK_FULL;
             }
-            survivor.check(Files.createTempDirectory(place, SCRATCH));
+            if (restore.isDryRun()) {
+                survivor.check(Files.createTempDirectory(place, SCRATCH));
+            }
             return restore.ends() ? 0 : recover(survivor, place);
         } catch (BackupFileException | DataFolderException e) {
             spec.commandLine().getErr().println("trireme: " + e.getMessage());

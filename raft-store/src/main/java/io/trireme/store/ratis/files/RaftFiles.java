@@ -40,7 +40,12 @@ public final class RaftFiles {
     }
 
     /** Entries of one file; the end of the open one is only known from its content. */
-    private record Segment(Path file, long start, Optional<Long> end) {}
+    private record Segment(Path file, long start, Optional<Long> end) {
+        /** Only the open one may have a torn end. */
+        boolean isDamaged(LogSegmentFile content) {
+            return !content.wholeToTheEnd() && (end.isPresent() || !content.torn());
+        }
+    }
 
     /**
      * Checks the folder of a group; looks only.
@@ -115,7 +120,7 @@ public final class RaftFiles {
     private static long endOf(Segment segment) throws IOException {
         LogSegmentFile file = LogSegmentFile.read(segment.file());
         long last = Math.max(segment.start() - 1, file.lastIndex());
-        if (!file.wholeToTheEnd() && (segment.end().isPresent() || !file.torn())) {
+        if (segment.isDamaged(file)) {
             throw damaged(segment.file(), "entry %d does not fit its checksum".formatted(last + 1));
         }
         return last;
@@ -178,7 +183,7 @@ public final class RaftFiles {
                 continue;
             }
             LogSegmentFile file = LogSegmentFile.read(segment.file());
-            if (!file.wholeToTheEnd() && (segment.end().isPresent() || !file.torn())) {
+            if (segment.isDamaged(file)) {
                 throw damaged(
                         segment.file(),
                         "an entry behind %d is damaged".formatted(file.lastIndex()));
