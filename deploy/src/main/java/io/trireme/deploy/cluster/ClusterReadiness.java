@@ -59,7 +59,7 @@ public final class ClusterReadiness {
         long start = System.nanoTime();
         try (var http =
                 HttpClient.newBuilder().sslContext(tls).connectTimeout(REQUEST_LIMIT).build()) {
-            await(cluster.processNames(), limit, () -> missing(http, start, progress));
+            await(cluster.processes().names(), limit, () -> missing(http, start, progress));
         }
     }
 
@@ -176,7 +176,7 @@ public final class ClusterReadiness {
 
     private void refuseDead(List<String> processes) throws IOException {
         for (String name : processes) {
-            if (cluster.findProcess(name).isEmpty()) {
+            if (cluster.processes().find(name).isEmpty()) {
                 throw new IOException(
                         name
                                 + " did not start: "
@@ -188,12 +188,12 @@ public final class ClusterReadiness {
 
     /** The process' own sentence; where it has none, the end of what it wrote. */
     private String reason(String name) throws IOException {
-        var output = lines(cluster.outputFile(name));
+        var output = lines(cluster.processes().outputFile(name));
         var sentences = output.stream().filter(line -> line.startsWith(SENTENCE_MARK)).toList();
         if (!sentences.isEmpty()) {
             return sentences.getLast().substring(SENTENCE_MARK.length());
         }
-        var written = output.isEmpty() ? lines(cluster.logFile(name)) : output;
+        var written = output.isEmpty() ? lines(cluster.processes().logFile(name)) : output;
         return written.isEmpty()
                 ? "it printed nothing"
                 : String.join(

@@ -33,12 +33,12 @@ public final class DownCommand implements Callable<Integer> {
         LocalCluster.require(place);
         try (var _ = LocalCluster.lock(place.folder())) {
             var cluster = LocalCluster.require(place);
-            var names = new ArrayList<>(cluster.processNames());
+            var names = new ArrayList<>(cluster.processes().names());
             var servers = cluster.layout().servers().stream().map(Member::name).toList();
             names.removeAll(servers);
             // What talks to the servers goes first: it would only complain of servers that go.
-            cluster.stop(names.reversed(), this::line);
-            cluster.stop(servers, this::line);
+            cluster.processes().stop(names.reversed(), this::line);
+            cluster.processes().stop(servers, this::line);
             if (delete) {
                 cluster.delete();
                 line(cluster.folder() + " deleted");

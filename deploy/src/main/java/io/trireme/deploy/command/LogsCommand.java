@@ -43,12 +43,15 @@ public final class LogsCommand implements Callable<Integer> {
         if (follow) {
             command.add("-F");
         }
-        for (String name : names.isEmpty() ? cluster.processNames() : names) {
-            if (!cluster.processNames().contains(name)) {
+        for (String name : names.isEmpty() ? cluster.processes().names() : names) {
+            if (!cluster.processes().names().contains(name)) {
                 throw new ConfigException(
-                        "no process \"" + name + "\"; there are " + cluster.processNames());
+                        "no process \"" + name + "\"; there are " + cluster.processes().names());
             }
-            for (Path file : List.of(cluster.outputFile(name), cluster.logFile(name))) {
+            for (Path file :
+                    List.of(
+                            cluster.processes().outputFile(name),
+                            cluster.processes().logFile(name))) {
                 if (Files.exists(file) && Files.size(file) > 0) {
                     command.add(file.toString());
                 }

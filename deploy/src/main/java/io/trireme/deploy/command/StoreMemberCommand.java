@@ -229,8 +229,8 @@ public final class StoreMemberCommand implements Runnable {
         if (cluster.server().isEmpty()) {
             LocalCluster local = cluster.local();
             try (var _ = LocalCluster.lock(local.folder())) {
-                if (local.hasServer(name)) {
-                    local.stop(List.of(name), this::say);
+                if (local.processes().hasServer(name)) {
+                    local.processes().stop(List.of(name), this::say);
                 }
             }
         }

@@ -118,7 +118,7 @@ public final class UpCommand implements Callable<Integer> {
     private void join(String server, PrintWriter out) throws IOException, InterruptedException {
         var cluster = LocalCluster.require(options.place());
         try (var _ = LocalCluster.lock(cluster.folder())) {
-            line(out, server, "started, pid " + cluster.startJoining(server).pid());
+            line(out, server, "started, pid " + cluster.processes().startJoining(server).pid());
         }
         var tls = tls(cluster);
         try (var reader = StatusReader.of(cluster, tls)) {
@@ -144,9 +144,9 @@ public final class UpCommand implements Callable<Integer> {
                             clock,
                             RandomGenerator.getDefault());
             line(out, "cluster", cluster.folder().toString());
-            for (String name : cluster.processNames()) {
-                boolean running = cluster.findProcess(name).isPresent();
-                long pid = cluster.start(name).pid();
+            for (String name : cluster.processes().names()) {
+                boolean running = cluster.processes().find(name).isPresent();
+                long pid = cluster.processes().start(name).pid();
                 line(out, name, (running ? "running" : "started") + ", pid " + pid);
             }
             return cluster;

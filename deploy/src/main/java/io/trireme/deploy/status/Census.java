@@ -31,7 +31,8 @@ interface Census {
         return () -> {
             var servers = new ArrayList<Server>();
             for (Member member : cluster.layout().servers()) {
-                Optional<Long> pid = cluster.findProcess(member.name()).map(ProcessHandle::pid);
+                Optional<Long> pid =
+                        cluster.processes().find(member.name()).map(ProcessHandle::pid);
                 String down = pid.isEmpty() ? "no process; start it with: ./trireme up" : "";
                 servers.add(new Server(member.name(), member.api(), pid, down));
             }

@@ -111,7 +111,7 @@ final class LocalClusterTest {
         var first = open(size(1, 0)).layout();
         assertEquals(first, open(ANY).layout());
         assertEquals(first, LocalCluster.require(place(Optional.empty())).layout());
-        assertEquals(List.of("server-1", "balancer"), open(ANY).processNames());
+        assertEquals(List.of("server-1", "balancer"), open(ANY).processes().names());
     }
 
     @Test
@@ -158,10 +158,10 @@ final class LocalClusterTest {
         Files.writeString(folder.resolve("trireme"), "#!/bin/sh\nexec sleep 600\n");
         assertTrue(folder.resolve("trireme").toFile().setExecutable(true));
         var cluster = open(size(1, 0));
-        var process = cluster.start("server-1");
-        assertEquals(process.pid(), cluster.start("server-1").pid());
+        var process = cluster.processes().start("server-1");
+        assertEquals(process.pid(), cluster.processes().start("server-1").pid());
         var told = new java.util.ArrayList<String>();
-        cluster.stop(List.of("server-1", "balancer"), told::add);
+        cluster.processes().stop(List.of("server-1", "balancer"), told::add);
         assertFalse(process.isAlive());
         assertEquals(List.of("server-1 stopped", "balancer was not running"), told);
     }
