@@ -2,28 +2,21 @@ package io.trireme.apiserver.registry;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.store.Alarm;
 import io.trireme.store.AnswerSpace;
-import io.trireme.store.Backup;
 import io.trireme.store.CompactionOutcome;
 import io.trireme.store.Consistency;
-import io.trireme.store.HashOutcome;
 import io.trireme.store.KeyRange;
 import io.trireme.store.LeadershipOutcome;
-import io.trireme.store.Leases;
-import io.trireme.store.Members;
 import io.trireme.store.Operation;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
-import io.trireme.store.StoreSpace;
-import io.trireme.store.StoreStatus;
 import io.trireme.store.Transaction;
 import io.trireme.store.TransactionOutcome;
 import io.trireme.store.Watch;
-import io.trireme.store.auth.Auth;
+import io.trireme.store.memory.ForwardingStore;
 
 import java.time.Duration;
 import java.util.List;
@@ -39,8 +32,7 @@ import java.util.function.Supplier;
  * A store that can lose its quorum: then it does only what {@link Store} promises without one. Its
  * watches can be broken, after which a new one brings nothing, or throws.
  */
-final class QuorumStore implements Store {
-    private final Store store;
+final class QuorumStore extends ForwardingStore {
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
     private final CountDownLatch stalled = new CountDownLatch(1);
     private volatile boolean lost;
@@ -49,7 +41,7 @@ final class QuorumStore implements Store {
     private volatile Optional<String> keptName = Optional.empty();
 
     QuorumStore(Store store) {
-        this.store = store;
+        super(store);
     }
 
     void lose() {
@@ -83,7 +75,7 @@ final class QuorumStore implements Store {
         if (request.consistency() == Consistency.LINEARIZABLE) {
             requireQuorum();
         }
-        return store.range(request, space);
+        return super.range(request, space);
     }
 
     @Override
@@ -95,13 +87,13 @@ final class QuorumStore implements Store {
                 throw new StoreException.Unavailable("it stays");
             }
         }
-        return store.commit(transaction, space);
+        return super.commit(transaction, space);
     }
 
     @Override
     public Revision currentRevision() {
         requireQuorum();
-        return store.currentRevision();
+        return super.currentRevision();
     }
 
     @Override
@@ -109,7 +101,7 @@ final class QuorumStore implements Store {
         if (replacement.isPresent()) {
             return replacement.get().apply(from);
         }
-        var watch = store.watch(range, from);
+        var watch = super.watch(range, from);
         watches.add(watch);
         return watch;
     }
@@ -167,64 +159,14 @@ final class QuorumStore implements Store {
     }
 
     @Override
-    public Backup backup() {
-        return store.backup();
-    }
-
-    @Override
     public CompactionOutcome compact(Revision floor) {
         requireQuorum();
-        return store.compact(floor);
-    }
-
-    @Override
-    public void awaitDeletion(Revision floor) {
-        store.awaitDeletion(floor);
-    }
-
-    @Override
-    public HashOutcome hash(Revision revision) {
-        return store.hash(revision);
+        return super.compact(floor);
     }
 
     @Override
     public LeadershipOutcome moveLeadership(String member) {
         requireQuorum();
-        return store.moveLeadership(member);
-    }
-
-    @Override
-    public List<Alarm> alarms() {
-        return store.alarms();
-    }
-
-    @Override
-    public StoreSpace space() {
-        return store.space();
-    }
-
-    @Override
-    public Leases leases() {
-        return store.leases();
-    }
-
-    @Override
-    public Auth auth() {
-        return store.auth();
-    }
-
-    @Override
-    public Members members() {
-        return store.members();
-    }
-
-    @Override
-    public StoreStatus status() {
-        return store.status();
-    }
-
-    @Override
-    public void close() {
-        store.close();
+        return super.moveLeadership(member);
     }
 }
