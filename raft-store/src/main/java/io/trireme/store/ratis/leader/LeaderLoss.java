@@ -153,11 +153,14 @@ public final class LeaderLoss {
         return known == null || known.equals(lost);
     }
 
+    /** Does nothing once a rival has begun a later term: Ratis would refuse, with a warning. */
     private void elect(RaftPeerId leader) throws IOException {
         RaftServer.Division division = own.get();
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         DivisionInfo now = division.getInfo();
-        if (last == null || !stands(now.isFollower(), now.getLeaderId(), leader)) {
+        if (last == null
+                || last.getTerm() < now.getCurrentTerm()
+                || !stands(now.isFollower(), now.getLeaderId(), leader)) {
             return;
         }
         LOG.atInfo()

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 
 /**
  * The other followers of a lost leader, any of which may stand for election. Nobody votes for whose
@@ -18,7 +19,13 @@ import java.util.concurrent.CompletableFuture;
  * it begins a term in which they must ask anew. So the longest log goes first.
  */
 final class Rivals {
-    /** Who has not answered by then counts as if its log were like this member's. */
+    /**
+     * Until a majority answers no election can be won, so this wait costs nothing. It may be long:
+     * two followers often have no connection yet.
+     */
+    private static final long MAJORITY_MILLIS = 1_000;
+
+    /** Who has not answered so long after a majority counts as if its log were this member's. */
     private static final long PATIENCE_MILLIS = 100;
 
     private final OwnDivision own;
@@ -34,7 +41,7 @@ final class Rivals {
      *
      * @throws IOException if this member is stopping
      */
-    int ahead(RaftPeerId lost) throws IOException {
+    int ahead(RaftPeerId lost) throws IOException, InterruptedException {
         RaftServer.Division division = own.get();
         TermIndex last = PreVote.lastEntry(division);
         Map<String, CompletableFuture<TermIndex>> answers = new TreeMap<>();
@@ -46,7 +53,24 @@ final class Rivals {
                         id.toString(), preVote.ask(id).exceptionally(_ -> TermIndex.INITIAL_VALUE));
             }
         }
-        String self = own.server().getId().toString();
+        return ahead(own.server().getId().toString(), last, answers, MAJORITY_MILLIS);
+    }
+
+    /**
+     * @param answers the last entry of each member but this one and the lost leader
+     */
+    static int ahead(
+            String self,
+            TermIndex last,
+            Map<String, CompletableFuture<TermIndex>> answers,
+            long majorityMillis)
+            throws InterruptedException {
+        int members = answers.size() + 2;
+        var majority = new CountDownLatch(Math.min(members / 2, answers.size()));
+        for (CompletableFuture<TermIndex> answer : answers.values()) {
+            var _ = answer.thenRun(majority::countDown);
+        }
+        var _ = majority.await(majorityMillis, MILLISECONDS);
         int ahead = 0;
         for (var answer : answers.entrySet()) {
             TermIndex its =
