@@ -1,5 +1,7 @@
 package io.trireme.store.etcd;
 
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -17,7 +19,16 @@ final class Calls {
 
     private Calls() {}
 
+    /**
+     * A call whose client has given up by now is not begun. gRPC would run it, so that a member
+     * that is behind would work through calls that nobody waits for, and their repetitions too.
+     */
     static <T> void answer(StreamObserver<T> caller, Supplier<T> call) {
+        Context context = Context.current();
+        if (context.isCancelled()) {
+            caller.onError(Contexts.statusFromCancelled(context).asRuntimeException());
+            return;
+        }
         T response;
         try {
             response = call.get();
