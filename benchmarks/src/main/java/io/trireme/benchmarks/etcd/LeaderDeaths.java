@@ -76,7 +76,7 @@ public final class LeaderDeaths {
             connections.awaitLeader(processes, LIMIT);
             try (var elections = new ElectionWatch(connections);
                     var writes = new SteadyWrites(connections)) {
-                LockSupport.parkNanos(WARM_UP.toNanos());
+                long failedCold = warmUp(writes);
                 for (int kill = 1; kill <= kills; kill++) {
                     // Every second time the client has to learn of it from another member.
                     boolean atLeader = kill % 2 == 1;
@@ -86,10 +86,22 @@ public final class LeaderDeaths {
                 }
                 comparison.add(contender, elections.needless(), writes.failed());
                 out.printf(
-                        "%-8s %d writes failed, %d elections without a kill%n",
-                        contender.title, writes.failed(), elections.needless());
+                        "%-8s %d writes failed (%d in the warm-up), %d elections without a kill%n",
+                        contender.title, writes.failed(), failedCold, elections.needless());
             }
         }
+    }
+
+    /**
+     * On a slow machine cold code misses the session's half second, and repetitions pile up; the
+     * first kill would measure that.
+     *
+     * @return how many writes failed
+     */
+    private static long warmUp(SteadyWrites writes) {
+        LockSupport.parkNanos(WARM_UP.toNanos());
+        writes.awaitNoBacklog(LIMIT.multipliedBy(2));
+        return writes.failed();
     }
 
     private static Outage kill(

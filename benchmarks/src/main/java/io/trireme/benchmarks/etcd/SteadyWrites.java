@@ -32,6 +32,7 @@ final class SteadyWrites implements AutoCloseable {
                     new ThreadPoolExecutor.DiscardPolicy());
     private final Puts puts = new Puts("/steady/", KEYS, VALUE_BYTES);
     private final AtomicLong failed = new AtomicLong();
+    private final AtomicLong underWay = new AtomicLong();
     private final Session session;
     private final ScheduledFuture<?> writes;
 
@@ -50,9 +51,11 @@ final class SteadyWrites implements AutoCloseable {
 
     private void write() {
         long start = System.nanoTime();
+        underWay.incrementAndGet();
         session.put(
                 puts.next(),
                 hasFailed -> {
+                    underWay.decrementAndGet();
                     if (hasFailed) {
                         failed.incrementAndGet();
                         return;
@@ -89,6 +92,15 @@ final class SteadyWrites implements AutoCloseable {
                 },
                 limit,
                 "no write is acknowledged");
+    }
+
+    /**
+     * Waits until no more writes are under way than begin in a tenth of a second.
+     *
+     * @throws IllegalStateException if that takes longer than the limit
+     */
+    void awaitNoBacklog(Duration limit) {
+        MemberStatuses.await(() -> underWay.get() <= PER_SECOND / 10, limit, "writes pile up");
     }
 
     private Throwable cause() {
