@@ -102,7 +102,22 @@ final class StoreBackupIT {
         assertTrue(said.contains("to a new file, " + folder.resolve("backup") + ":\n"), said);
         assertTrue(said.contains("  revision   2, or "), said);
         assertTrue(said.endsWith("Nothing was made (--dry-run).\n"), said);
+        assertFalse(said.contains("no leader"), said);
         assertEquals(List.of("cluster"), names(folder));
+    }
+
+    @Test
+    void aDryRunOfABackupWarnsOfALostQuorum() throws IOException {
+        Path cluster = folder.resolve("cluster");
+        LocalCluster.forThisProcess(cluster, 3);
+        String[] dryRun = {
+            "store", "backup", folder.resolve("backup").toString(), "--dir=" + cluster, "--dry-run"
+        };
+        try (var alone = openMember(cluster);
+                var _ = openDoor(cluster, alone)) {
+            assertEquals(0, command.run(dryRun), command.err::toString);
+        }
+        assertTrue(command.out.toString().contains("has no leader now"), command.out::toString);
     }
 
     /** As on three real machines, here with a configuration of one. */

@@ -77,6 +77,12 @@ public final class StoreBackupCommand implements Callable<Integer> {
                 """
                 The cluster goes on meanwhile, and nothing in it changes. The server that gives the
                 backup needs room for it on its own disk too, until it is sent.""");
+        if (!source.hasLeader()) {
+            out.println(
+                    """
+                    That server has no leader now. Without a quorum it saves what it has itself, and
+                    writes that other members acknowledged may be missing in it.""");
+        }
     }
 
     private static BackupSummary fetch(InetSocketAddress door, EtcdTls tls, NewFile made)

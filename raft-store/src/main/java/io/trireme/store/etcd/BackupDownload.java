@@ -26,8 +26,9 @@ public final class BackupDownload {
      *
      * @param revision of the last change
      * @param inUseBytes of all keys and values, with their history, which a backup leaves out
+     * @param hasLeader if not, no quorum can confirm that it holds all that was acknowledged
      */
-    public record Source(Revision revision, long inUseBytes) {}
+    public record Source(Revision revision, long inUseBytes, boolean hasLeader) {}
 
     /**
      * Asks a member what it holds now; it makes nothing for that.
@@ -45,7 +46,8 @@ public final class BackupDownload {
                     StatusResponse status = stub.status(StatusRequest.getDefaultInstance());
                     return new Source(
                             new Revision(status.getHeader().getRevision()),
-                            status.getDbSizeInUse());
+                            status.getDbSizeInUse(),
+                            status.getLeader() != 0);
                 });
     }
 
