@@ -1,0 +1,33 @@
+package io.trireme.chaos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.trireme.chaos.cluster.ClusterState;
+import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.cluster.SharedCluster;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+@ExtendWith(SharedCluster.class)
+final class StatusIT {
+    /** By a configuration all servers are looked for at one port, which here is the first's. */
+    @Test
+    void oneServersAnswerIsNotTakenForAnothers(RunningCluster cluster) throws Exception {
+        cluster.awaitStatus(ClusterState::whole, Duration.ofSeconds(60));
+        Path config = cluster.data("server-1").resolveSibling("server.yaml");
+
+        String said = cluster.trireme("status", "--config=" + config).out();
+
+        assertEquals(
+                List.of(
+                        "server-2: its API is not known: server-1 answers at that address",
+                        "server-3: its API is not known: server-1 answers at that address"),
+                said.lines().filter(line -> line.contains("answers at")).toList(),
+                said);
+    }
+}
