@@ -1,7 +1,6 @@
 package io.trireme.clients;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.cluster.ControllerCalls;
 import io.trireme.chaos.cluster.RunningCluster;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Bad input that stays keeps no controller busy: with all of it in the cluster nobody changes
@@ -26,7 +26,12 @@ import java.util.TreeMap;
 @Tag("chaos")
 final class HotLoopIT {
     private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final Duration LOOK = Duration.ofSeconds(10);
+
+    /**
+     * Three minutes are tried. In one of them all may be looked at once, as when the controllers
+     * move to another server a minute after the start.
+     */
+    private static final Duration LIMIT = Duration.ofSeconds(220);
 
     /** Of one controller in the minute; a loop that waits for nothing makes thousands. */
     private static final long CALLS_MAX = 120;
@@ -42,19 +47,26 @@ final class HotLoopIT {
                 plays.get(name).steps();
             }
 
-            var before = ControllerCalls.of(cluster);
-            await().pollInterval(LOOK)
-                    .during(MINUTE)
-                    .atMost(MINUTE.multipliedBy(2))
-                    .untilAsserted(() -> requireRest(since(before, cluster)));
-
-            print(plays.keySet(), since(before, cluster));
+            print(plays.keySet(), awaitMinuteAtRest(cluster));
             for (FlowPlay play : plays.values()) {
                 play.clearing();
             }
         } finally {
             workspaces.forEach(Workspace::close);
         }
+    }
+
+    private static NavigableMap<String, Long> awaitMinuteAtRest(RunningCluster cluster)
+            throws IOException, InterruptedException {
+        var last = new AtomicReference<>(ControllerCalls.of(cluster));
+        return await().pollInterval(MINUTE)
+                .atMost(LIMIT)
+                .until(
+                        () -> {
+                            var now = ControllerCalls.of(cluster);
+                            return between(last.getAndSet(now), now);
+                        },
+                        HotLoopIT::isRest);
     }
 
     private static void print(Set<String> flows, NavigableMap<String, Long> calls) {
@@ -67,17 +79,16 @@ final class HotLoopIT {
         System.out.println("| all others | 0 |");
     }
 
-    private static void requireRest(NavigableMap<String, Long> calls) {
+    private static boolean isRest(NavigableMap<String, Long> calls) {
         // The namespace that cannot go is looked at now and then.
-        assertTrue(calls.containsKey("namespace-controller"), calls::toString);
-        assertTrue(calls.values().stream().allMatch(count -> count <= CALLS_MAX), calls::toString);
+        return calls.containsKey("namespace-controller")
+                && calls.values().stream().allMatch(count -> count <= CALLS_MAX);
     }
 
     /** The controllers that called, and how often. */
-    private static NavigableMap<String, Long> since(
-            NavigableMap<String, Long> before, RunningCluster cluster)
-            throws IOException, InterruptedException {
-        var calls = ControllerCalls.of(cluster);
+    private static NavigableMap<String, Long> between(
+            NavigableMap<String, Long> before, NavigableMap<String, Long> after) {
+        var calls = new TreeMap<>(after);
         before.forEach((name, count) -> calls.merge(name, -count, Long::sum));
         calls.values().removeIf(count -> count == 0);
         return calls;
