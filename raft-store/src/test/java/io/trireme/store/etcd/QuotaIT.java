@@ -19,8 +19,6 @@ import io.trireme.store.ratis.TestGroup;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreUpkeep;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,12 +38,6 @@ class QuotaIT {
     private static final int MANY = 400;
 
     @TempDir private static Path folder;
-    private static EtcdGroup group;
-
-    @BeforeAll
-    static void open() {
-        group = open("shared", new HistoryRetention.Everything());
-    }
 
     private static EtcdGroup open(String name, HistoryRetention retention) {
         return open(name, SpaceQuota.BYTES_MIN, retention);
@@ -54,11 +46,6 @@ class QuotaIT {
     private static EtcdGroup open(String name, long quotaBytes, HistoryRetention retention) {
         var quota = new SpaceQuota(quotaBytes);
         return new EtcdGroup(folder.resolve(name), new StoreUpkeep(quota, retention));
-    }
-
-    @AfterAll
-    static void close() {
-        group.close();
     }
 
     private static void eventually(Callable<Boolean> condition) {
@@ -81,11 +68,13 @@ class QuotaIT {
 
     @Test
     void aFullStoreRefusesWritesUntilDeletesMakeSpaceWhoeverLeadsThen() {
+        try (var group = open("full", new HistoryRetention.Everything())) {
+            fillAndEmpty(group);
+        }
+    }
+
+    private static void fillAndEmpty(EtcdGroup group) {
         String leader = group.leader();
-        // What other tests left as history must not go while this one counts on a full store.
-        var present = group.store(leader).currentRevision();
-        group.store(leader).compact(present);
-        group.store(leader).awaitDeletion(present);
         var etcdctl = Etcdctl.of(group, group.urls());
         etcdctl.lines("put", "/small", "1");
         int puts = 0;
@@ -97,7 +86,7 @@ class QuotaIT {
         etcdctl.assertFails(NO_SPACE, "lease", "grant", "60");
         assertEquals(List.of("/small", "1"), etcdctl.lines("get", "/small"));
 
-        var alarm = List.of(alarm(group.store(leader).alarms().getFirst().member()));
+        var alarm = List.of(alarm(group, group.store(leader).alarms().getFirst().member()));
         assertEquals(alarm, etcdctl.lines("alarm", "list"));
         assertEquals(alarm, etcdctl.lines("alarm", "disarm"));
         eventually(() -> alarm.equals(etcdctl.lines("alarm", "list")));
@@ -135,19 +124,21 @@ class QuotaIT {
         }
     }
 
-    private static String alarm(String member) {
+    private static String alarm(EtcdGroup group, String member) {
         long id = EtcdIds.ofMember(group.clusterId(), member);
         return "memberID:" + Long.toUnsignedString(id) + " alarm:NOSPACE ";
     }
 
     @Test
     void historyAloneStopsWritesForMomentsOnly() {
-        RatisStore follower = group.store(group.follower());
-        for (int i = 0; i < MANY / 8; i++) {
-            eventually(() -> put(follower, "/same"));
+        try (var other = open("history", new HistoryRetention.Everything())) {
+            RatisStore follower = other.store(other.follower());
+            for (int i = 0; i < MANY / 8; i++) {
+                eventually(() -> put(follower, "/same"));
+            }
+            assertTrue(follower.status().compactionFloor().isAfter(Revision.ZERO));
+            eventually(() -> follower.alarms().isEmpty());
         }
-        assertTrue(follower.status().compactionFloor().isAfter(Revision.ZERO));
-        eventually(() -> follower.alarms().isEmpty());
     }
 
     @Test
