@@ -71,10 +71,10 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>1.1.0</version></dependency>
       <!-- RocksDB: the store's state on disk; its checkpoints are the store's snapshots. -->
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>11.8.1</version></dependency>
-      <!-- gRPC and protobuf: etcd's wire, over the Netty of the API server. -->
+      <!-- gRPC and protobuf: etcd's API and the container runtime's (CRI), over the same Netty. -->
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Netty: the API server's wire. -->
+      <!-- Netty: HTTP for the API server and the kubelet, and the codec of the cluster DNS. -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>4.2.18.Final</version><type>pom</type><scope>import</scope></dependency>
       <!-- Native TLS for the API server: several times the JDK's handshake and cipher speed. -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>2.0.84.Final</version></dependency>
@@ -141,7 +141,7 @@
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
         <plugin>
-          <!-- Generates the messages and stubs of etcd's API. 3.10.3 is the last for Maven 3.8. -->
+          <!-- Generates the messages and stubs of etcd's API and of CRI. 3.10.3 is the last for Maven 3.8. -->
           <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version>
           <configuration>
             <protocVersion>${protobuf.version}</protocVersion>
