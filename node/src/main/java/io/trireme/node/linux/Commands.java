@@ -1,0 +1,142 @@
+package io.trireme.node.linux;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+/** A runner of programs. Arguments are passed as they are, never through a shell. */
+public final class Commands {
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+    private static final int MESSAGE_CHARS_MAX = 2000;
+
+    private final List<String> prefix;
+
+    /** The exit code and the output of a program that ran to its end. */
+    public record Result(int exitCode, String stdout, String stderr) {}
+
+    /** Runs programs in the namespaces of this process. */
+    public Commands() {
+        this(List.of());
+    }
+
+    /** Runs programs through a wrapper, such as {@code nsenter --net=FILE}. */
+    public Commands(List<String> prefix) {
+        this.prefix = List.copyOf(prefix);
+    }
+
+    /** Runs a program without input for at most 30 seconds, and returns its standard output. */
+    public String run(String... argv) throws InterruptedException {
+        return run(List.of(argv), "", DEFAULT_TIMEOUT);
+    }
+
+    /**
+     * Runs a program and returns its standard output.
+     *
+     * @throws CommandException also if the exit code is not zero
+     */
+    public String run(List<String> argv, String stdin, Duration timeout)
+            throws InterruptedException {
+        Result result = execute(argv, stdin, timeout);
+        if (result.exitCode() != 0) {
+            throw failure(argv, result);
+        }
+        return result.stdout();
+    }
+
+    /**
+     * Runs a program whose exit code the caller interprets.
+     *
+     * @throws CommandException if it cannot be started, or was killed at the timeout
+     */
+    public Result execute(List<String> argv, String stdin, Duration timeout)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Process process = start(argv);
+        try {
+            Future<String> stdout = inBackground(() -> read(process.getInputStream()));
+            Future<String> stderr = inBackground(() -> read(process.getErrorStream()));
+            Future<Boolean> written = inBackground(() -> write(process.getOutputStream(), stdin));
+            if (!process.waitFor(timeout)) {
+                throw new TimeoutException();
+            }
+            if (process.exitValue() == 0 && !await(written, deadline)) {
+                throw new CommandException(argv.getFirst() + " did not read all of its input");
+            }
+            return new Result(
+                    process.exitValue(), await(stdout, deadline), await(stderr, deadline));
+        } catch (TimeoutException e) {
+            throw new CommandException(
+                    String.join(" ", argv) + " did not finish within " + timeout.toMillis() + " ms",
+                    e);
+        } catch (ExecutionException e) {
+            throw new CommandException("cannot read the output of " + argv.getFirst(), e);
+        } finally {
+            process.toHandle().destroyForcibly();
+        }
+    }
+
+    /** The exception for a result that the caller of {@link #execute} does not accept. */
+    public static CommandException failure(List<String> argv, Result result) {
+        String stderr = result.stderr().strip();
+        return new CommandException(
+                "%s exited with code %d: %s"
+                        .formatted(
+                                String.join(" ", argv),
+                                result.exitCode(),
+                                stderr.substring(0, Math.min(stderr.length(), MESSAGE_CHARS_MAX))));
+    }
+
+    private Process start(List<String> argv) {
+        var builder = new ProcessBuilder(Stream.concat(prefix.stream(), argv.stream()).toList());
+        // Callers match error messages, so these must not be translated.
+        builder.environment().put("LC_ALL", "C");
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            throw new CommandException(
+                    "cannot run "
+                            + builder.command().getFirst()
+                            + "; is it installed and on the PATH?",
+                    e);
+        }
+    }
+
+    /** Uses a platform thread, because a process's pipe would pin a virtual thread's carrier. */
+    private static <T> Future<T> inBackground(Callable<T> work) {
+        var task = new FutureTask<>(work);
+        Thread.ofPlatform().name("command-pipe").daemon().start(task);
+        return task;
+    }
+
+    private static <T> T await(Future<T> future, long deadline)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return future.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+
+    private static String read(InputStream stream) throws IOException {
+        try (stream) {
+            return new String(stream.readAllBytes(), UTF_8);
+        }
+    }
+
+    /** Returns false if the program closed its input early; its exit code then says why. */
+    private static boolean write(OutputStream stream, String text) {
+        try (stream) {
+            stream.write(text.getBytes(UTF_8));
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+}
