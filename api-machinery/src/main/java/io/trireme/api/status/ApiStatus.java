@@ -90,6 +90,16 @@ public record ApiStatus(int code, String reason, String message, Optional<Detail
         return new ApiStatus(code, reason, message, about(new GroupResource("", ""), ""));
     }
 
+    /** 429; the client should try again in a second. */
+    public static ApiStatus tooManyRequests(String message) {
+        var details = new Details("", "", "", "", List.of(), 1);
+        return new ApiStatus(429, "TooManyRequests", message, Optional.of(details));
+    }
+
+    public static ApiStatus tooLarge(String message) {
+        return new ApiStatus(413, "RequestEntityTooLarge", message, Optional.empty());
+    }
+
     public static ApiStatus badRequest(String message) {
         return new ApiStatus(400, "BadRequest", message, Optional.empty());
     }

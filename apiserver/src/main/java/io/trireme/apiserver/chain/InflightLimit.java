@@ -1,5 +1,6 @@
 package io.trireme.apiserver.chain;
 
+import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
@@ -78,6 +79,6 @@ final class InflightLimit {
 
     private static ApiStatusException tooMany() {
         return new ApiStatusException(
-                StatusReplies.tooManyRequests("Too many requests, please try again later."));
+                ApiStatus.tooManyRequests("Too many requests, please try again later."));
     }
 }

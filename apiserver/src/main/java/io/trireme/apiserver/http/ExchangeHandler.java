@@ -272,7 +272,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     private ApiReply tooLarge(ApiRequest request) {
         return server.failures()
                 .of(
-                        StatusReplies.tooLarge(
+                        ApiStatus.tooLarge(
                                 "Request entity too large: limit is "
                                         + server.limits().bodyBytesMax()),
                         request);
@@ -280,7 +280,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
 
     private ApiReply noRoom(ApiRequest request) {
         ApiStatus status =
-                StatusReplies.tooManyRequests("Too many requests, please try again later.");
+                ApiStatus.tooManyRequests("Too many requests, please try again later.");
         return server.failures().of(status, request);
     }
 

@@ -91,7 +91,7 @@ public final class HttpServer implements AutoCloseable {
     public static HttpServer open(
             HttpServerConfig config,
             RequestHandler handler,
-            StatusReplies failures,
+            FailureReplies failures,
             InstantSource clock,
             MetricRegistry metrics) {
         var tls = ServerTls.context(config.tls());

@@ -5,6 +5,6 @@ record HttpServerParts(
         HttpServerConfig.Limits limits,
         RequestHandler handler,
         ReplySender sender,
-        StatusReplies failures,
+        FailureReplies failures,
         BodyBudget bodyBudget,
         Exchanges exchanges) {}

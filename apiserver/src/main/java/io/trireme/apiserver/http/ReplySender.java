@@ -19,11 +19,11 @@ import java.util.Optional;
 
 /** Turns replies into what Netty writes; used by the requests' virtual threads. */
 final class ReplySender {
-    private final StatusReplies failures;
+    private final FailureReplies failures;
     private final InstantSource clock;
     private final SecondText date = new SecondText(HttpDate::of);
 
-    ReplySender(StatusReplies failures, InstantSource clock) {
+    ReplySender(FailureReplies failures, InstantSource clock) {
         this.failures = failures;
         this.clock = clock;
     }

@@ -18,13 +18,14 @@ import java.util.Optional;
  * The one place where failures become replies: a {@code Status} object, the right code, and
  * Retry-After where a repetition may help.
  */
-public final class StatusReplies {
+public final class StatusReplies implements FailureReplies {
     private static final Logger LOG = LoggerFactory.getLogger(StatusReplies.class);
 
     /** How long clients wait before they repeat what an overloaded or leaderless store refused. */
     private static final int RETRY_AFTER_SECONDS = 1;
 
     /** The reply to a failed request; logs the failures that nobody expects, once. */
+    @Override
     public ApiReply of(Throwable failure, ApiRequest request) {
         var status =
                 switch (failure) {
@@ -46,6 +47,7 @@ public final class StatusReplies {
         return warned;
     }
 
+    @Override
     public ApiReply of(ApiStatus status, ApiRequest request) {
         var reply = ObjectReplies.of(status.code(), StatusObject.failure(status), request);
         int retryAfterSeconds =
@@ -65,28 +67,17 @@ public final class StatusReplies {
                             "the store cannot serve now: " + unavailable.getMessage(),
                             RETRY_AFTER_SECONDS);
             case StoreException.Overloaded overloaded ->
-                    tooManyRequests(
+                    ApiStatus.tooManyRequests(
                             "Too many requests, please try again later: "
                                     + overloaded.getMessage());
             case StoreException.OutcomeUnknown unknown ->
                     timeout(
                             "Timeout: the write may or may not have been applied: "
                                     + unknown.getMessage());
-            case StoreException.TooLarge large -> tooLarge(large.getMessage());
-            case StoreException.AnswerTooLarge large -> tooLarge(large.getMessage());
+            case StoreException.TooLarge large -> ApiStatus.tooLarge(large.getMessage());
+            case StoreException.AnswerTooLarge large -> ApiStatus.tooLarge(large.getMessage());
             case StoreException.NoSpace _ -> full();
         };
-    }
-
-    /** 429 with Retry-After. */
-    public static ApiStatus tooManyRequests(String message) {
-        return new ApiStatus(
-                429, "TooManyRequests", message, Optional.of(details(RETRY_AFTER_SECONDS)));
-    }
-
-    /** 413. */
-    static ApiStatus tooLarge(String message) {
-        return new ApiStatus(413, "RequestEntityTooLarge", message, Optional.empty());
     }
 
     /**
