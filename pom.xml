@@ -17,6 +17,7 @@
   <modules>
     <module>raft-store</module>
     <module>api-machinery</module>
+    <module>serving</module>
     <module>apiserver</module>
     <module>client</module>
     <module>leader-election</module>
@@ -54,6 +55,8 @@
       <dependency><groupId>io.trireme</groupId><artifactId>raft-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.trireme</groupId><artifactId>serving</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.trireme</groupId><artifactId>serving</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>

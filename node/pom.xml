@@ -12,6 +12,7 @@
   <description>The node agent: kubelet, pod network, service proxy, cluster DNS; and the hollow node</description>
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>serving</artifactId></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-certificates</artifactId></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-node</artifactId></dependency>
@@ -30,6 +31,7 @@
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>serving</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

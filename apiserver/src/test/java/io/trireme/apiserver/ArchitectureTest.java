@@ -19,10 +19,19 @@ final class ArchitectureTest {
     static final ArchRule NETTY_STAYS_AT_THE_WIRE =
             noClasses()
                     .that()
-                    .resideOutsideOfPackages(ROOT + ".http", ROOT + ".upstream")
+                    .resideOutsideOfPackage(ROOT + ".upstream")
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("io.netty..");
+
+    @ArchTest
+    static final ArchRule THE_HTTP_SERVER_IS_KNOWN_ONLY_AT_THE_EDGE =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages(ROOT + ".http", ROOT + ".chain", ROOT + ".server")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.trireme.serving.http");
 
     @ArchTest
     static final ArchRule THE_WIRE_KNOWS_NOTHING_BEHIND_IT =

@@ -17,7 +17,8 @@ final class ArchitectureTest {
                     .dependOnClassesThat()
                     .resideInAnyPackage(
                             "io.trireme.store..",
-                            "io.trireme.apiserver..",
+                            "io.trireme.apiserver.registry..",
+                            "io.trireme.apiserver.server..",
                             "io.trireme.controllers..",
                             "io.trireme.scheduler..");
 

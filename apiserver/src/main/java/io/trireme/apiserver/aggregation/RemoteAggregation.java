@@ -7,9 +7,9 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.RequestInfo;
-import io.trireme.apiserver.TextReply;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.upstream.UpstreamException;
+import io.trireme.serving.TextReply;
 
 import tools.jackson.databind.node.ObjectNode;
 

@@ -4,7 +4,6 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
-import io.trireme.apiserver.http.StatusReplies;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 
 import java.util.concurrent.Semaphore;

@@ -6,11 +6,11 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
-import io.trireme.apiserver.http.RequestHandler;
 import io.trireme.apiserver.http.StatusReplies;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
+import io.trireme.serving.http.RequestHandler;
 
 import java.io.IOException;
 import java.time.InstantSource;

@@ -6,6 +6,7 @@ import io.trireme.api.status.StatusObject;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.WarningHeader;
+import io.trireme.serving.http.FailureReplies;
 import io.trireme.store.StoreException;
 
 import org.slf4j.Logger;

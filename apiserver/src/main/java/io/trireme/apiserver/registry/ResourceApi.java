@@ -15,7 +15,6 @@ import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.ResourceCatalog;
-import io.trireme.apiserver.TextReply;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.WarningHeader;
 import io.trireme.apiserver.aggregation.Aggregation;
@@ -55,6 +54,7 @@ import io.trireme.apiserver.tokens.ServiceAccountTokens;
 import io.trireme.apiserver.upstream.ServiceEndpoints;
 import io.trireme.apiserver.upstream.Upstream;
 import io.trireme.apiserver.upstream.WebhookCalls;
+import io.trireme.serving.TextReply;
 import io.trireme.store.Store;
 
 import java.time.Duration;

@@ -16,8 +16,8 @@ import io.trireme.apiserver.FromCatalog;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.PrettyPrint;
 import io.trireme.apiserver.ResourceCatalog;
-import io.trireme.apiserver.TextReply;
 import io.trireme.apiserver.http.ObjectReplies;
+import io.trireme.serving.TextReply;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;

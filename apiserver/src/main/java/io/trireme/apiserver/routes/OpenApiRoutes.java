@@ -5,11 +5,11 @@ import io.trireme.apiserver.AcceptHeader;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.FromCatalog;
-import io.trireme.apiserver.HttpDate;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.ResourceCatalog;
-import io.trireme.apiserver.TextReply;
 import io.trireme.apiserver.aggregation.Aggregation;
+import io.trireme.serving.HttpDate;
+import io.trireme.serving.TextReply;
 
 import tools.jackson.databind.node.ObjectNode;
 

@@ -11,11 +11,12 @@ import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.ResourceCatalog;
-import io.trireme.apiserver.TextReply;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.aggregation.Aggregation;
 import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.apiserver.tokens.ServiceAccountTokens;
+import io.trireme.serving.HealthChecks;
+import io.trireme.serving.TextReply;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;

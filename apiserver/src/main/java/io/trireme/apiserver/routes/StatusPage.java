@@ -1,7 +1,7 @@
 package io.trireme.apiserver.routes;
 
 import io.trireme.apiserver.ApiReply;
-import io.trireme.apiserver.TextReply;
+import io.trireme.serving.TextReply;
 
 import java.time.Duration;
 import java.time.Instant;

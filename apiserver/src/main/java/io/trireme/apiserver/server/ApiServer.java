@@ -12,7 +12,6 @@ import io.trireme.apiserver.chain.BearerTokens;
 import io.trireme.apiserver.chain.ClientCertificates;
 import io.trireme.apiserver.chain.RequestChain;
 import io.trireme.apiserver.chain.TokenFile;
-import io.trireme.apiserver.http.HttpServer;
 import io.trireme.apiserver.http.ServerStartException;
 import io.trireme.apiserver.http.StatusReplies;
 import io.trireme.apiserver.metrics.LabelledMetrics;
@@ -20,6 +19,7 @@ import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.apiserver.routes.AccessReviews;
 import io.trireme.apiserver.routes.Router;
 import io.trireme.apiserver.tokens.BootstrapTokens;
+import io.trireme.serving.http.HttpServer;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;

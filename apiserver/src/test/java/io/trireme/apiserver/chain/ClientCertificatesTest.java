@@ -2,7 +2,7 @@ package io.trireme.apiserver.chain;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trireme.apiserver.http.TestPki;
+import io.trireme.serving.http.TestPki;
 
 import org.junit.jupiter.api.Test;
 

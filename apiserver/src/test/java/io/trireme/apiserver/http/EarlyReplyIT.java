@@ -1,9 +1,9 @@
 package io.trireme.apiserver.http;
 
-import static io.trireme.apiserver.http.Wire.ok;
-import static io.trireme.apiserver.http.Wire.readToEnd;
-import static io.trireme.apiserver.http.Wire.text;
-import static io.trireme.apiserver.http.Wire.write;
+import static io.trireme.serving.http.Wire.ok;
+import static io.trireme.serving.http.Wire.readToEnd;
+import static io.trireme.serving.http.Wire.text;
+import static io.trireme.serving.http.Wire.write;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.serving.http.RequestHandler;
+import io.trireme.serving.http.Wire;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -12,6 +12,7 @@ import io.trireme.apiserver.upstream.Destination;
 import io.trireme.apiserver.upstream.Forwarding;
 import io.trireme.apiserver.upstream.UpstreamException;
 import io.trireme.apiserver.upstream.UpstreamTls;
+import io.trireme.serving.http.TestPki;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

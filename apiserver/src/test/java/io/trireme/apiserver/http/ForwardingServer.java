@@ -1,6 +1,6 @@
 package io.trireme.apiserver.http;
 
-import static io.trireme.apiserver.http.Wire.LIMIT;
+import static io.trireme.serving.http.Wire.LIMIT;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,6 +16,8 @@ import io.trireme.apiserver.upstream.Forwarding;
 import io.trireme.apiserver.upstream.Upstream;
 import io.trireme.apiserver.upstream.UpstreamConfig;
 import io.trireme.apiserver.upstream.UpstreamException;
+import io.trireme.serving.http.RequestHandler;
+import io.trireme.serving.http.Wire;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.trireme.apiserver.http;
 
-import static io.trireme.apiserver.http.Wire.LIMIT;
-import static io.trireme.apiserver.http.Wire.text;
-import static io.trireme.apiserver.http.Wire.write;
+import static io.trireme.serving.http.Wire.LIMIT;
+import static io.trireme.serving.http.Wire.text;
+import static io.trireme.serving.http.Wire.write;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -16,6 +16,7 @@ import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.UpgradedConnection;
 import io.trireme.apiserver.upstream.FakeUpstream.Peer;
 import io.trireme.apiserver.upstream.Forwarding;
+import io.trireme.serving.http.Wire;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,6 +1,6 @@
 package io.trireme.apiserver.http;
 
-import static io.trireme.apiserver.http.Wire.LIMIT;
+import static io.trireme.serving.http.Wire.LIMIT;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;

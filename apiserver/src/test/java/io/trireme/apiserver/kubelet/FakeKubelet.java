@@ -3,9 +3,9 @@ package io.trireme.apiserver.kubelet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.apiserver.QueryParameters;
-import io.trireme.apiserver.http.TestPki;
 import io.trireme.apiserver.upstream.FakeUpstream;
 import io.trireme.apiserver.upstream.FakeUpstream.Peer;
+import io.trireme.serving.http.TestPki;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

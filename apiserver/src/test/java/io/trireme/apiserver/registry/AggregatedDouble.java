@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 
-import io.trireme.apiserver.http.TestPki;
+import io.trireme.serving.http.TestPki;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.apiserver.HttpHeaders;
-import io.trireme.apiserver.http.TestPki;
+import io.trireme.serving.http.TestPki;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.apiserver.http.TestPki;
 import io.trireme.apiserver.kubelet.FakeKubelet;
+import io.trireme.serving.http.TestPki;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

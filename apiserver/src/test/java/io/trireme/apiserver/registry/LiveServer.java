@@ -13,7 +13,6 @@ import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.chain.RequestLimits;
 import io.trireme.apiserver.http.HttpServerConfig;
-import io.trireme.apiserver.http.TestPki;
 import io.trireme.apiserver.registry.connect.KubeletConfig;
 import io.trireme.apiserver.routes.FakeOpenApi;
 import io.trireme.apiserver.server.ApiServer;
@@ -22,6 +21,7 @@ import io.trireme.apiserver.server.ApiServerParts;
 import io.trireme.apiserver.upstream.ClientIdentity;
 import io.trireme.apiserver.upstream.UpstreamConfig;
 import io.trireme.apiserver.upstream.UpstreamTls;
+import io.trireme.serving.http.TestPki;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.awaitility.Awaitility;

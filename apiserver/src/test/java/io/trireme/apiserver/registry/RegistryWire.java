@@ -8,11 +8,11 @@ import com.codahale.metrics.MetricRegistry;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.HttpHeaders;
-import io.trireme.apiserver.http.HttpServer;
 import io.trireme.apiserver.http.HttpServerConfig;
-import io.trireme.apiserver.http.RequestHandler;
 import io.trireme.apiserver.http.StatusReplies;
-import io.trireme.apiserver.http.TestPki;
+import io.trireme.serving.http.HttpServer;
+import io.trireme.serving.http.RequestHandler;
+import io.trireme.serving.http.TestPki;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;

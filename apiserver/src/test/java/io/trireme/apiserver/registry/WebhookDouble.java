@@ -5,7 +5,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 
 import io.trireme.api.codec.Json;
-import io.trireme.apiserver.http.TestPki;
+import io.trireme.serving.http.TestPki;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;

@@ -3,7 +3,7 @@ package io.trireme.apiserver.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.apiserver.http.TestPki;
+import io.trireme.serving.http.TestPki;
 
 import org.awaitility.Awaitility;
 import org.bouncycastle.asn1.x509.KeyPurposeId;

@@ -7,10 +7,10 @@ import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.aggregation.Aggregation;
 import io.trireme.apiserver.chain.RequestLimits;
 import io.trireme.apiserver.http.HttpServerConfig;
-import io.trireme.apiserver.http.TestPki;
 import io.trireme.apiserver.rbac.Authorizer;
 import io.trireme.apiserver.rbac.RbacIndex;
 import io.trireme.apiserver.routes.FakeOpenApi;
+import io.trireme.serving.http.TestPki;
 
 import java.io.IOException;
 import java.net.InetAddress;

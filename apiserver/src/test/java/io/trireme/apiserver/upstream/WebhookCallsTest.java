@@ -10,8 +10,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.api.codec.Json;
-import io.trireme.apiserver.http.TestPki;
 import io.trireme.apiserver.server.FakeObjects;
+import io.trireme.serving.http.TestPki;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package io.trireme.apiserver.registry.object;
 
-import io.trireme.apiserver.SecondText;
+import io.trireme.serving.SecondText;
 
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,0 +1,56 @@
+package io.trireme.serving.http;
+
+import io.trireme.apiserver.ApiReply;
+import io.trireme.apiserver.BodySink;
+
+import java.io.IOException;
+
+/** A body that goes out as messages of a WebSocket. */
+record WebSocketSink(ReplyChannel channel, Cutter cutter) implements BodySink {
+    /** Sends the messages that a body is made of. */
+    interface Cutter {
+        /** Takes the next bytes of the body; a message may end in later ones. */
+        void write(byte[] chunk) throws IOException;
+    }
+
+    /**
+     * @param protocol agreed to with the client; empty for none
+     */
+    static WebSocketSink begin(ReplyChannel channel, ApiReply.Cut cut, String protocol)
+            throws IOException {
+        var sink =
+                new WebSocketSink(
+                        channel,
+                        switch (cut) {
+                            case LINES -> new WebSocketLines(channel);
+                            case FRAMES -> new WebSocketFrames(channel);
+                            case PIECES -> new WebSocketPieces(channel, protocol);
+                        });
+        if (cut == ApiReply.Cut.PIECES) {
+            // An empty message comes first, so that the client knows that somebody is there.
+            sink.write(new byte[0]);
+            sink.flush();
+        }
+        return sink;
+    }
+
+    @Override
+    public void write(byte[] chunk) throws IOException {
+        cutter.write(chunk);
+    }
+
+    @Override
+    public void flush() {
+        channel.flush();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return channel.isOpen();
+    }
+
+    @Override
+    public void onClose(Runnable action) {
+        channel.onClose(action);
+    }
+}
