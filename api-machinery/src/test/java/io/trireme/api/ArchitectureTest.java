@@ -26,6 +26,7 @@ class ArchitectureTest {
                             "java..",
                             "io.trireme.api..",
                             "tools.jackson..",
+                            "io.fabric8.kubernetes.api.model",
                             "org.yaml.snakeyaml..",
                             "dev.cel..",
                             "com.google.common..",
@@ -66,6 +67,15 @@ class ArchitectureTest {
                     .orShould()
                     .dependOnClassesThat()
                     .areAssignableTo(RandomGenerator.class);
+
+    @ArchTest
+    static final ArchRule typedModelsAreInOnePlace =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackage("io.trireme.api.pod")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.fabric8..");
 
     @ArchTest
     static final ArchRule yamlIsReadInOnePlace =

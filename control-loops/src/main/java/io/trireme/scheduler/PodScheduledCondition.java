@@ -2,10 +2,10 @@ package io.trireme.scheduler;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
-import io.trireme.controllers.workload.PodStates;
 
 import tools.jackson.databind.json.JsonMapper;
 

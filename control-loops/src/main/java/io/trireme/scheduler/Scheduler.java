@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClient;
 import io.trireme.client.Fence;
 import io.trireme.client.ObjectKey;
@@ -13,7 +14,6 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.RequiredInformers;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.controllers.cache.TokenVolume;
-import io.trireme.controllers.workload.PodStates;
 import io.trireme.election.LeaderElector;
 import io.trireme.election.Leadership;
 import io.trireme.election.LeadershipListener;

@@ -18,9 +18,9 @@ class ArchitectureTest {
     /** Plans and what they are made of: no client, no clock, no thread, no log. */
     private static final String PURE =
             ".*\\.(\\w*Plan|\\w*State|\\w*States|\\w*Conditions|\\w*Taints|Sweep|Remainder|Revisions"
-                    + "|ReplicaSets|ReplicaBounds|ServiceEndpoints|DeletionRanking|LabelMatcher"
-                    + "|PodTemplateHash|PodTemplates|Timestamps|Counts|Owners|ServedResource"
-                    + "|NodeSelectors|Tolerations|TemplateData|Versions|PodIdentity|ClaimTemplates"
+                    + "|ReplicaSets|ReplicaBounds|ServiceEndpoints|DeletionRanking"
+                    + "|PodTemplateHash|PodTemplates|Counts|Owners|ServedResource"
+                    + "|TemplateData|Versions|PodIdentity|ClaimTemplates"
                     + "|PodWork|DaemonPods"
                     + "|JobPods|PodFailure|PodBackoff|Verdict|DueStart|ScheduledJobs"
                     + "|Services|ServicePods|TriggerTime|SliceContent|SliceTemplate|SliceChanges"

@@ -17,8 +17,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.DeleteOptions;
-import io.trireme.controllers.workload.PodStates;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

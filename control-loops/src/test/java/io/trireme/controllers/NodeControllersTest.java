@@ -14,13 +14,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Taint;
+import io.trireme.api.pod.PodStates;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.controllers.nodelifecycle.NodeLifecycleConfig;
 import io.trireme.controllers.podgc.PodGcConfig;
-import io.trireme.controllers.workload.PodStates;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.trireme.controllers.accounttoken;
 
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
-import io.trireme.controllers.workload.Timestamps;
+import io.trireme.api.pod.Timestamps;
 
 import java.time.Instant;
 import java.time.LocalDate;

@@ -15,13 +15,13 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.informer.RequiredInformers;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.controllers.workload.PodClaims;
-import io.trireme.controllers.workload.PodStates;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.trireme.controllers.certificates;
 
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
-import io.trireme.controllers.workload.Timestamps;
+import io.trireme.api.pod.Timestamps;
 
 import java.time.Duration;
 import java.time.Instant;

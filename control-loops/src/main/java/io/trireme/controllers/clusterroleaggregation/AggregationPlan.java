@@ -3,7 +3,7 @@ package io.trireme.controllers.clusterroleaggregation;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
-import io.trireme.controllers.workload.LabelMatcher;
+import io.trireme.api.pod.LabelMatcher;
 
 import java.util.Comparator;
 import java.util.LinkedHashSet;

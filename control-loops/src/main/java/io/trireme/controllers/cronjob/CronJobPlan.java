@@ -12,10 +12,10 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatusBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.trireme.api.kinds.job.CronSchedule;
 import io.trireme.api.kinds.job.TimeZones;
+import io.trireme.api.pod.Timestamps;
 import io.trireme.api.text.GoText;
 import io.trireme.controllers.loop.Notice;
 import io.trireme.controllers.workload.JobStates;
-import io.trireme.controllers.workload.Timestamps;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -13,11 +13,11 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.TolerationBuilder;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.trireme.api.pod.NodeSelectors;
+import io.trireme.api.pod.Tolerations;
 import io.trireme.client.ObjectKey;
-import io.trireme.controllers.workload.NodeSelectors;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.controllers.workload.PodTemplates;
-import io.trireme.controllers.workload.Tolerations;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetBuilder;
+import io.trireme.api.pod.LabelMatcher;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
@@ -28,7 +29,6 @@ import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Claims;
 import io.trireme.controllers.workload.Counts;
-import io.trireme.controllers.workload.LabelMatcher;
 
 import java.time.Duration;
 import java.time.Instant;

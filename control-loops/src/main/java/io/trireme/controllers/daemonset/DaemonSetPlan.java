@@ -1,8 +1,8 @@
 package io.trireme.controllers.daemonset;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.daemonset.DaemonPods.Place;
-import io.trireme.controllers.workload.PodStates;
 
 import java.time.Instant;
 import java.util.ArrayList;

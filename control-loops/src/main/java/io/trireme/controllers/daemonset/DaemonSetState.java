@@ -5,9 +5,9 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.RollingUpdateDaemonSet;
+import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.daemonset.DaemonPods.Place;
 import io.trireme.controllers.workload.Counts;
-import io.trireme.controllers.workload.PodStates;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetStatus;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetStatusBuilder;
-import io.trireme.controllers.workload.PodStates;
+import io.trireme.api.pod.PodStates;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -2,9 +2,9 @@ package io.trireme.controllers.daemonset;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.events.EventRecorder;
 import io.trireme.controllers.loop.OwnedPods;
-import io.trireme.controllers.workload.PodStates;
 import io.trireme.controllers.workload.SlowStart;
 
 import java.time.Duration;

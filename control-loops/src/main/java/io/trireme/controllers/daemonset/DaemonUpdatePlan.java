@@ -1,7 +1,7 @@
 package io.trireme.controllers.daemonset;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.trireme.controllers.workload.PodStates;
+import io.trireme.api.pod.PodStates;
 
 import java.time.Instant;
 import java.util.ArrayList;

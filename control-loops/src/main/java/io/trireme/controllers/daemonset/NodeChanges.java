@@ -3,13 +3,13 @@ package io.trireme.controllers.daemonset;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.trireme.api.pod.Tolerations;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.ClusterCaches;
 import io.trireme.controllers.daemonset.DaemonPods.Place;
-import io.trireme.controllers.workload.Tolerations;
 
 import java.util.Objects;
 

@@ -3,7 +3,7 @@ package io.trireme.controllers.deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentCondition;
 import io.fabric8.kubernetes.api.model.apps.DeploymentConditionBuilder;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
-import io.trireme.controllers.workload.Timestamps;
+import io.trireme.api.pod.Timestamps;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.trireme.api.pod.LabelMatcher;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.queue.WorkQueue;
@@ -21,9 +23,7 @@ import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Claims;
 import io.trireme.controllers.workload.Counts;
-import io.trireme.controllers.workload.LabelMatcher;
 import io.trireme.controllers.workload.Owners;
-import io.trireme.controllers.workload.PodStates;
 
 import java.time.Duration;
 import java.util.List;

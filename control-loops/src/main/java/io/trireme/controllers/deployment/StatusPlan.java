@@ -9,8 +9,8 @@ import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatusBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetCondition;
+import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.Counts;
-import io.trireme.controllers.workload.Timestamps;
 
 import java.time.Duration;
 import java.time.Instant;

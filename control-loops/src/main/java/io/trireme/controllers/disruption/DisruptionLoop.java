@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetSpec;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
+import io.trireme.api.pod.LabelMatcher;
 import io.trireme.api.text.GoText;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
@@ -26,7 +27,6 @@ import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.scale.Scales;
-import io.trireme.controllers.workload.LabelMatcher;
 import io.trireme.controllers.workload.SelectorText;
 
 import java.time.Duration;

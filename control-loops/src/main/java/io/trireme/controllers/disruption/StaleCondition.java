@@ -4,8 +4,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
-import io.trireme.controllers.workload.PodStates;
-import io.trireme.controllers.workload.Timestamps;
+import io.trireme.api.pod.PodStates;
+import io.trireme.api.pod.Timestamps;
 
 import java.time.Duration;
 import java.time.Instant;

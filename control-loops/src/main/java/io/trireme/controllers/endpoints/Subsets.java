@@ -9,9 +9,9 @@ import io.fabric8.kubernetes.api.model.EndpointSubsetBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
+import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.service.ServicePods;
 import io.trireme.controllers.service.Services;
-import io.trireme.controllers.workload.PodStates;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.controllers.loop.Notice;
 import io.trireme.controllers.service.Services;
@@ -14,7 +15,6 @@ import io.trireme.controllers.service.SliceContent;
 import io.trireme.controllers.service.SliceTemplate;
 import io.trireme.controllers.service.TriggerTime;
 import io.trireme.controllers.workload.Owners;
-import io.trireme.controllers.workload.PodStates;
 
 import java.util.ArrayList;
 import java.util.Comparator;

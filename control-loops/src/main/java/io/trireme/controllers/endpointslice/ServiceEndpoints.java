@@ -7,10 +7,10 @@ import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPortBuilder;
+import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.service.ServicePods;
 import io.trireme.controllers.service.Services;
 import io.trireme.controllers.workload.NodeStates;
-import io.trireme.controllers.workload.PodStates;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,12 +2,12 @@ package io.trireme.controllers.garbagecollector;
 
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.trireme.api.pod.Timestamps;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.MetadataCaches;
 import io.trireme.controllers.cache.MetadataCaches.Cached;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.controllers.workload.SlowStart;
-import io.trireme.controllers.workload.Timestamps;
 
 import java.time.Duration;
 import java.time.InstantSource;

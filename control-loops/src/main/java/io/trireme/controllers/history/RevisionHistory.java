@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevisionBuilder;
+import io.trireme.api.pod.LabelMatcher;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
@@ -16,7 +17,6 @@ import io.trireme.controllers.history.HistoryPlan.Place;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Claims;
-import io.trireme.controllers.workload.LabelMatcher;
 import io.trireme.controllers.workload.Owners;
 
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.trireme.controllers.horizontalpodautoscaler;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.autoscaling.v1.Scale;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscaler;
+import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.workload.Counts;
-import io.trireme.controllers.workload.PodStates;
 
 import java.time.Instant;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.trireme.controllers.horizontalpodautoscaler;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.trireme.api.pod.PodStates;
+import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.horizontalpodautoscaler.Reading.Sample;
-import io.trireme.controllers.workload.PodStates;
-import io.trireme.controllers.workload.Timestamps;
 
 import java.time.Instant;
 import java.util.List;

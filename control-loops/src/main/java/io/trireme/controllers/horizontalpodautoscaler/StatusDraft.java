@@ -6,9 +6,9 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerCon
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerStatus;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerStatusBuilder;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatus;
+import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.ConditionFields;
 import io.trireme.controllers.workload.Counts;
-import io.trireme.controllers.workload.Timestamps;
 
 import java.time.Instant;
 import java.util.List;

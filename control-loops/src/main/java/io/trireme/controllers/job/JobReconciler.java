@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
+import io.trireme.api.pod.LabelMatcher;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ObjectList;
 import io.trireme.client.ResourceClient;
@@ -14,7 +15,6 @@ import io.trireme.controllers.loop.OwnedPods;
 import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Claims;
-import io.trireme.controllers.workload.LabelMatcher;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.controllers.workload.SlowStart;
 

@@ -6,10 +6,10 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.UncountedTerminatedPods;
 import io.trireme.api.kinds.job.IndexSet;
+import io.trireme.api.pod.LabelMatcher;
+import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.workload.Counts;
 import io.trireme.controllers.workload.JobStates;
-import io.trireme.controllers.workload.LabelMatcher;
-import io.trireme.controllers.workload.PodStates;
 
 import java.util.Comparator;
 import java.util.HashSet;

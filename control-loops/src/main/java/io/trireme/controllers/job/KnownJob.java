@@ -1,8 +1,8 @@
 package io.trireme.controllers.job;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectList;
-import io.trireme.controllers.workload.PodStates;
 
 import java.time.Instant;
 import java.util.HashSet;

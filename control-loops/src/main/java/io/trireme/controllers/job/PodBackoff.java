@@ -2,9 +2,9 @@ package io.trireme.controllers.job;
 
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodStates;
+import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.Counts;
-import io.trireme.controllers.workload.PodStates;
-import io.trireme.controllers.workload.Timestamps;
 
 import java.time.Duration;
 import java.time.Instant;

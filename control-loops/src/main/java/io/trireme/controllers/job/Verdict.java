@@ -6,9 +6,9 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.SuccessPolicyRule;
 import io.trireme.api.kinds.job.IndexSet;
+import io.trireme.api.pod.PodStates;
+import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.JobStates;
-import io.trireme.controllers.workload.PodStates;
-import io.trireme.controllers.workload.Timestamps;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.trireme.controllers.namespace;
 
 import io.fabric8.kubernetes.api.model.NamespaceCondition;
 import io.fabric8.kubernetes.api.model.NamespaceConditionBuilder;
-import io.trireme.controllers.workload.Timestamps;
+import io.trireme.api.pod.Timestamps;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.NamespaceCondition;
+import io.trireme.api.pod.Timestamps;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
@@ -16,7 +17,6 @@ import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.loop.TerminatingNamespaces;
 import io.trireme.controllers.workload.Finalizers;
-import io.trireme.controllers.workload.Timestamps;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -4,8 +4,8 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.NodeConditionBuilder;
+import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.NodeStates;
-import io.trireme.controllers.workload.Timestamps;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.trireme.controllers.nodelifecycle;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.TaintBuilder;
+import io.trireme.api.pod.Timestamps;
+import io.trireme.api.pod.Tolerations;
 import io.trireme.controllers.workload.NodeStates;
-import io.trireme.controllers.workload.Timestamps;
-import io.trireme.controllers.workload.Tolerations;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.DeleteOptions;
 import io.trireme.client.ResourceClient;
@@ -12,7 +13,6 @@ import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.workload.PodDisruption;
-import io.trireme.controllers.workload.PodStates;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

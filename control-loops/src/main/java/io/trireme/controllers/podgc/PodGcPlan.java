@@ -2,8 +2,8 @@ package io.trireme.controllers.podgc;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.workload.NodeStates;
-import io.trireme.controllers.workload.PodStates;
 
 import java.time.Duration;
 import java.time.Instant;

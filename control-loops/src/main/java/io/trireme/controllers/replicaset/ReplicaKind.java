@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetStatus;
-import io.trireme.controllers.workload.LabelMatcher;
+import io.trireme.api.pod.LabelMatcher;
 import io.trireme.controllers.workload.Owners;
 
 import java.util.function.BiFunction;

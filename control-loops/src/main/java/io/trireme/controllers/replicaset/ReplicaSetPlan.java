@@ -2,8 +2,8 @@ package io.trireme.controllers.replicaset;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.workload.DeletionRanking;
-import io.trireme.controllers.workload.PodStates;
 
 import java.time.Instant;
 import java.util.List;

@@ -7,10 +7,10 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetCondition;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetConditionBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetStatus;
+import io.trireme.api.pod.LabelMatcher;
+import io.trireme.api.pod.PodStates;
+import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.Counts;
-import io.trireme.controllers.workload.LabelMatcher;
-import io.trireme.controllers.workload.PodStates;
-import io.trireme.controllers.workload.Timestamps;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -5,13 +5,13 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
 import io.trireme.api.GroupResource;
+import io.trireme.api.pod.PodStates;
 import io.trireme.api.quota.Recount;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.loop.Handlers;
-import io.trireme.controllers.workload.PodStates;
 
 import java.time.Duration;
 import java.util.Map;

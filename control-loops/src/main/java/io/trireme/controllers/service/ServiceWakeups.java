@@ -2,10 +2,10 @@ package io.trireme.controllers.service;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.controllers.cache.ClusterCaches;
 import io.trireme.controllers.loop.Handlers;
-import io.trireme.controllers.workload.PodStates;
 
 import java.util.Arrays;
 import java.util.List;

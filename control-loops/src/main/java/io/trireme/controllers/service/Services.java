@@ -2,7 +2,7 @@ package io.trireme.controllers.service;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
-import io.trireme.controllers.workload.LabelMatcher;
+import io.trireme.api.pod.LabelMatcher;
 
 import java.util.List;
 import java.util.Map;

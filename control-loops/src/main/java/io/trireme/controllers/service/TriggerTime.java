@@ -3,8 +3,8 @@ package io.trireme.controllers.service;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.Service;
-import io.trireme.controllers.workload.PodStates;
-import io.trireme.controllers.workload.Timestamps;
+import io.trireme.api.pod.PodStates;
+import io.trireme.api.pod.Timestamps;
 
 import java.time.Instant;
 import java.util.Map;

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.trireme.api.pod.Timestamps;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
@@ -20,7 +21,6 @@ import io.trireme.controllers.statefulset.PodWork.OwnClaim;
 import io.trireme.controllers.statefulset.PodWork.Step;
 import io.trireme.controllers.statefulset.PodWork.UpdatePod;
 import io.trireme.controllers.workload.MetadataLists;
-import io.trireme.controllers.workload.Timestamps;
 
 import java.util.List;
 import java.util.Map;

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.trireme.api.pod.LabelMatcher;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
@@ -29,7 +30,6 @@ import io.trireme.controllers.statefulset.StatefulSetState.Version;
 import io.trireme.controllers.statefulset.StatefulSetStatusPlan.Revisions;
 import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Claims;
-import io.trireme.controllers.workload.LabelMatcher;
 import io.trireme.controllers.workload.SlowStart;
 
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.trireme.controllers.statefulset;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.statefulset.PodWork.AwaitClaim;
 import io.trireme.controllers.statefulset.PodWork.CreateClaim;
 import io.trireme.controllers.statefulset.PodWork.CreatePod;
@@ -9,7 +10,6 @@ import io.trireme.controllers.statefulset.PodWork.DeletePod;
 import io.trireme.controllers.statefulset.PodWork.OwnClaim;
 import io.trireme.controllers.statefulset.PodWork.Step;
 import io.trireme.controllers.statefulset.PodWork.UpdatePod;
-import io.trireme.controllers.workload.PodStates;
 
 import java.time.Instant;
 import java.util.ArrayList;

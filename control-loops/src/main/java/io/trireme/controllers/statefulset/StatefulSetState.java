@@ -5,8 +5,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.RollingUpdateStatefulSetStrategy;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.workload.Counts;
-import io.trireme.controllers.workload.PodStates;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -3,8 +3,8 @@ package io.trireme.controllers.tainteviction;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
-import io.trireme.controllers.workload.Timestamps;
-import io.trireme.controllers.workload.Tolerations;
+import io.trireme.api.pod.Timestamps;
+import io.trireme.api.pod.Tolerations;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -5,6 +5,8 @@ import com.codahale.metrics.MetricRegistry;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Taint;
+import io.trireme.api.pod.PodStates;
+import io.trireme.api.pod.Tolerations;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
@@ -15,8 +17,6 @@ import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.workload.PodDisruption;
-import io.trireme.controllers.workload.PodStates;
-import io.trireme.controllers.workload.Tolerations;
 
 import java.time.Duration;
 import java.time.Instant;

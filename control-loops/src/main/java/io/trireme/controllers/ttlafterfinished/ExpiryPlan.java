@@ -1,8 +1,8 @@
 package io.trireme.controllers.ttlafterfinished;
 
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.JobStates;
-import io.trireme.controllers.workload.Timestamps;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.trireme.controllers.volume;
 
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.trireme.controllers.workload.LabelMatcher;
+import io.trireme.api.pod.LabelMatcher;
 
 import java.util.Collection;
 import java.util.Comparator;

@@ -6,11 +6,11 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.loop.Notice;
 import io.trireme.controllers.volume.Provisioners;
 import io.trireme.controllers.volume.VolumeMatchPlan;
 import io.trireme.controllers.volume.VolumeStates;
-import io.trireme.controllers.workload.PodStates;
 
 import java.util.Collection;
 import java.util.Comparator;

@@ -2,6 +2,8 @@ package io.trireme.controllers.workload;
 
 import static java.util.Objects.requireNonNull;
 
+import io.trireme.api.pod.Timestamps;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

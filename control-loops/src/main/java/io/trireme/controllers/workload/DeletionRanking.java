@@ -3,6 +3,8 @@ package io.trireme.controllers.workload;
 import static java.util.Comparator.naturalOrder;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodStates;
+import io.trireme.api.pod.Timestamps;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,8 @@ package io.trireme.scheduler.core;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Taint;
-import io.trireme.controllers.workload.Tolerations;
+import io.trireme.api.pod.Amounts;
+import io.trireme.api.pod.Tolerations;
 
 import java.util.ArrayList;
 import java.util.List;

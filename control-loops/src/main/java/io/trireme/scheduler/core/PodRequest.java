@@ -3,6 +3,7 @@ package io.trireme.scheduler.core;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.trireme.api.pod.Amounts;
 import io.trireme.client.ObjectKey;
 import io.trireme.scheduler.volume.PodVolumes;
 

@@ -1,5 +1,7 @@
 package io.trireme.scheduler.core;
 
+import io.trireme.api.pod.Amounts;
+
 import java.util.SortedSet;
 
 /** What a pod takes of its node; equal for most pods of one template. */

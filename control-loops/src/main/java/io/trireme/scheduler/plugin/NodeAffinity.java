@@ -1,7 +1,7 @@
 package io.trireme.scheduler.plugin;
 
 import io.fabric8.kubernetes.api.model.PreferredSchedulingTerm;
-import io.trireme.controllers.workload.NodeSelectors;
+import io.trireme.api.pod.NodeSelectors;
 import io.trireme.scheduler.core.NodeState;
 import io.trireme.scheduler.core.PodRequest;
 

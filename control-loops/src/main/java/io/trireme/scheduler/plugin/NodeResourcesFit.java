@@ -1,6 +1,6 @@
 package io.trireme.scheduler.plugin;
 
-import io.trireme.scheduler.core.Amounts;
+import io.trireme.api.pod.Amounts;
 import io.trireme.scheduler.core.NodeState;
 import io.trireme.scheduler.core.PodRequest;
 

@@ -1,6 +1,6 @@
 package io.trireme.scheduler.plugin;
 
-import io.trireme.controllers.workload.Tolerations;
+import io.trireme.api.pod.Tolerations;
 import io.trireme.scheduler.core.NodeState;
 import io.trireme.scheduler.core.PodRequest;
 

@@ -5,10 +5,10 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
+import io.trireme.api.pod.NodeSelectors;
 import io.trireme.client.ObjectKey;
 import io.trireme.controllers.volume.ReservationPlan;
 import io.trireme.controllers.volume.VolumeStates;
-import io.trireme.controllers.workload.NodeSelectors;
 import io.trireme.controllers.workload.PodClaims;
 
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.trireme.controllers.job;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.trireme.api.pod.Timestamps;
 import io.trireme.client.json.ObjectCodec;
-import io.trireme.controllers.workload.Timestamps;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
@@ -20,7 +21,6 @@ import io.trireme.controllers.loop.LaggingInformer;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.workload.JobStates;
-import io.trireme.controllers.workload.PodStates;
 import io.trireme.controllers.workload.SlowStart;
 
 import org.junit.jupiter.params.ParameterizedTest;

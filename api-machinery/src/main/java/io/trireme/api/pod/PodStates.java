@@ -1,4 +1,4 @@
-package io.trireme.controllers.workload;
+package io.trireme.api.pod;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -124,7 +124,7 @@ public final class PodStates {
         return containers.stream()
                 .filter(which)
                 .map(ContainerStatus::getRestartCount)
-                .mapToInt(Counts::orZero)
+                .mapToInt(count -> count == null ? 0 : count)
                 .max()
                 .orElse(0);
     }

@@ -1,4 +1,4 @@
-package io.trireme.scheduler.core;
+package io.trireme.api.pod;
 
 import io.fabric8.kubernetes.api.model.Quantity;
 

@@ -1,4 +1,4 @@
-package io.trireme.controllers.workload;
+package io.trireme.api.pod;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

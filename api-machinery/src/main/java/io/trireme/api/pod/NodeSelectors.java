@@ -1,4 +1,4 @@
-package io.trireme.controllers.workload;
+package io.trireme.api.pod;
 
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Node;
