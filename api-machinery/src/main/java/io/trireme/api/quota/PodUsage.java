@@ -7,6 +7,7 @@ import io.trireme.api.quantity.Quantity;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,8 @@ record PodUsage() implements Usage {
         String deletion = Fields.text(pod, "metadata", "deletionTimestamp");
         if (!deletion.isEmpty()) {
             long grace = Fields.number(pod, "metadata", "deletionGracePeriodSeconds");
-            if (now.isAfter(Instant.parse(deletion).plusSeconds(grace))) {
+            if (Duration.between(Instant.parse(deletion), now).compareTo(Duration.ofSeconds(grace))
+                    > 0) {
                 return new TreeMap<>(Map.of(COUNT, Quantity.of(1)));
             }
         }

@@ -19,6 +19,7 @@ import io.trireme.store.Revision;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -167,8 +168,8 @@ public final class Deletion {
             }
             var deadline =
                     Instant.parse(ObjectMeta.text(object, "deletionTimestamp"))
-                            .minusSeconds(present.get())
-                            .plusSeconds(asked.get());
+                            .minus(untilDeadline(present.get()))
+                            .plus(untilDeadline(asked.get()));
             ObjectMeta.of(object)
                     .put("deletionTimestamp", Clock.seconds(deadline))
                     .put("deletionGracePeriodSeconds", asked.get().longValue());
@@ -176,10 +177,15 @@ public final class Deletion {
         }
         long period = podGrace(object, asked);
         ObjectMeta.of(object)
-                .put("deletionTimestamp", Clock.seconds(clock.now().plusSeconds(period)))
+                .put("deletionTimestamp", Clock.seconds(clock.now().plus(untilDeadline(period))))
                 .put("deletionGracePeriodSeconds", period);
         ObjectMeta.nextGeneration(object);
         return Grace.STARTED;
+    }
+
+    /** At most a thousand years: clients cannot parse a deletionTimestamp beyond the year 9999. */
+    private static Duration untilDeadline(long graceSeconds) {
+        return Duration.ofSeconds(Math.min(graceSeconds, Duration.ofDays(365_000).toSeconds()));
     }
 
     /** A pod that runs nowhere, or has ended, needs no time to stop. */
