@@ -21,6 +21,9 @@ final class PodLifecycle {
     private static final Duration RESTART_BACKOFF_MIN = Duration.ofSeconds(10);
     private static final Duration RESTART_BACKOFF_MAX = Duration.ofMinutes(5);
 
+    /** Ten thousand years; a longer period would overflow when times are subtracted from it. */
+    private static final long GRACE_SECONDS_MAX = 10_000 * 366L * 24 * 3600;
+
     private PodLifecycle() {}
 
     /** What to do now. */
@@ -169,7 +172,7 @@ final class PodLifecycle {
                 backoff(ended.getRestartCount()).minus(Duration.between(endedAt, situation.now()));
         return left.isPositive()
                 ? new Step.Wait(Optional.of(left))
-                : start(situation, ended.getRestartCount() + 1);
+                : start(situation, Math.min(ended.getRestartCount(), Integer.MAX_VALUE - 1) + 1);
     }
 
     private static Duration backoff(int restarts) {
@@ -181,13 +184,15 @@ final class PodLifecycle {
     private static Step terminate(Situation situation) {
         var metadata = situation.pod().getMetadata();
         Long grace = metadata.getDeletionGracePeriodSeconds();
-        Duration limit = Duration.ofSeconds(grace == null ? 0 : grace);
+        Duration limit = Duration.ofSeconds(grace == null ? 0 : Math.min(grace, GRACE_SECONDS_MAX));
         Duration needed = situation.behaviour().stopDelay();
         Duration stop = needed.compareTo(limit) > 0 ? limit : needed;
         // The deletion timestamp is the end of the grace period.
-        Instant askedAt = Instant.parse(metadata.getDeletionTimestamp()).minus(limit);
-        Instant begun = askedAt.isAfter(situation.seenAt()) ? askedAt : situation.seenAt();
-        Duration left = stop.minus(Duration.between(begun, situation.now()));
+        Duration untilKill =
+                Duration.between(situation.now(), Instant.parse(metadata.getDeletionTimestamp()));
+        Duration sinceAsked = limit.minus(untilKill);
+        Duration sinceSeen = Duration.between(situation.seenAt(), situation.now());
+        Duration left = stop.minus(sinceAsked.compareTo(sinceSeen) < 0 ? sinceAsked : sinceSeen);
         if (left.isPositive()) {
             return new Step.Wait(Optional.of(left));
         }

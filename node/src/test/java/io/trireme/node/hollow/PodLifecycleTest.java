@@ -235,6 +235,18 @@ final class PodLifecycleTest {
     }
 
     @Test
+    void largestGracePeriodDoesNotDelayTheStop() {
+        Pod deleted =
+                pod(Map.of("hollow.trireme.io/stop-delay-ms", "5000"))
+                        .editMetadata()
+                        .withDeletionTimestamp("3025-01-01T00:00:00Z")
+                        .withDeletionGracePeriodSeconds(Long.MAX_VALUE)
+                        .endMetadata()
+                        .build();
+        assertEquals(new Step.Remove(), next(deleted, Duration.ofSeconds(5)));
+    }
+
+    @Test
     void podThatNeverStartedIsRemovedAtOnce() {
         Pod deleted =
                 pod(Map.of("hollow.trireme.io/stop-delay-ms", "0"))
