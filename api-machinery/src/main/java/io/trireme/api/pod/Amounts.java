@@ -10,7 +10,8 @@ import java.util.TreeMap;
 
 /**
  * Amounts of resources by name: cpu in thousandths of a core, all others in their own unit (bytes,
- * pieces), rounded up. A name that is missing counts as zero.
+ * pieces), rounded up. A name that is missing counts as zero. Amounts and their sums stop at the
+ * largest long.
  */
 public record Amounts(SortedMap<String, Long> byName) {
     public static final String CPU = "cpu";
@@ -37,6 +38,15 @@ public record Amounts(SortedMap<String, Long> byName) {
         return value.min(LONG_MAX).setScale(0, RoundingMode.CEILING).longValue();
     }
 
+    /** The sum, or the bound of a long that it would pass. */
+    public static long saturatedSum(long one, long other) {
+        long sum = one + other;
+        if (((one ^ sum) & (other ^ sum)) >= 0) {
+            return sum;
+        }
+        return one < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
+    }
+
     public long amount(String name) {
         return byName.getOrDefault(name, 0L);
     }
@@ -47,6 +57,11 @@ public record Amounts(SortedMap<String, Long> byName) {
 
     public Amounts minus(Amounts other) {
         return combine(other, -1);
+    }
+
+    /** Whether a sum reached the largest long, so that subtracting from it is not exact. */
+    public boolean saturated() {
+        return byName.containsValue(Long.MAX_VALUE);
     }
 
     /** The greater of both, name by name. */
@@ -68,7 +83,8 @@ public record Amounts(SortedMap<String, Long> byName) {
             return this;
         }
         var sum = new TreeMap<>(byName);
-        other.byName.forEach((name, amount) -> sum.merge(name, sign * amount, Long::sum));
+        other.byName.forEach(
+                (name, amount) -> sum.merge(name, sign * amount, Amounts::saturatedSum));
         return new Amounts(sum);
     }
 }

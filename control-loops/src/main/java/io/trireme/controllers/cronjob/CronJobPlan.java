@@ -276,7 +276,7 @@ final class CronJobPlan {
 
     private Instant tooLate() {
         Long deadline = cronJob.getSpec().getStartingDeadlineSeconds();
-        return deadline == null ? Instant.MIN : now.minusSeconds(deadline);
+        return deadline == null ? Instant.MIN : now.minus(Timestamps.seconds(deadline));
     }
 
     private void replaceActive() {

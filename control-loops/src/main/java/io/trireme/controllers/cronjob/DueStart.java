@@ -4,6 +4,8 @@ import io.trireme.api.kinds.job.CronSchedule;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,6 +19,9 @@ import java.util.Optional;
 record DueStart(Optional<Instant> time, boolean manyMissed, Optional<Instant> next) {
     private static final int MISSED_MAX = 100;
 
+    /** Long ago, zones had offsets with seconds, in which a schedule does not advance. */
+    private static final Duration COUNTED_MAX = Duration.ofDays(40 * 365);
+
     /**
      * @param since what came until then is done; {@code @every} counts its times from there
      * @param tooLate what came until then starts no more, and is not counted as missed
@@ -25,7 +30,10 @@ record DueStart(Optional<Instant> time, boolean manyMissed, Optional<Instant> ne
         Optional<Instant> last = schedule.last(since, now);
         return new DueStart(
                 last.filter(tooLate::isBefore),
-                manyMissed(schedule, since.isAfter(tooLate) ? since : tooLate, now),
+                manyMissed(
+                        schedule,
+                        Collections.max(List.of(since, tooLate, now.minus(COUNTED_MAX))),
+                        now),
                 schedule.next(last.orElse(since)));
     }
 

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.events.EventRecorder;
 import io.trireme.controllers.loop.OwnedPods;
+import io.trireme.controllers.workload.LazyList;
 import io.trireme.controllers.workload.SlowStart;
 
 import java.time.Duration;
@@ -52,7 +53,7 @@ final class DaemonSetStep {
             plan = DaemonUpdatePlan.of(state, now);
             surplus.addAll(plan.delete());
         }
-        var created = pods.create(plan.create().stream().map(state::newPod).toList(), CALLS);
+        var created = pods.create(LazyList.of(plan.create(), state::newPod), CALLS);
         created.results().forEach(state::add);
         List<Callable<Boolean>> deletions = new ArrayList<>();
         surplus.forEach(pod -> deletions.add(() -> pods.delete(pod)));

@@ -73,7 +73,7 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
                         deployment.getSpec().getTemplate(),
                         StatusPlan.current(deployment).getCollisionCount());
         var annotations =
-                Revisions.withRevision(new TreeMap<>(), deployment, Revisions.max(state.old()) + 1);
+                Revisions.withRevision(new TreeMap<>(), deployment, Revisions.next(state.old()));
         return new ReplicaSetBuilder()
                 .withNewMetadata()
                 .withName(name + "-" + hash)
@@ -158,7 +158,7 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
         ReplicaSet fresh = state.newSet().get();
         var annotations =
                 Revisions.withRevision(
-                        Revisions.annotations(fresh), deployment, Revisions.max(state.old()) + 1);
+                        Revisions.annotations(fresh), deployment, Revisions.next(state.old()));
         Integer minReady = deployment.getSpec().getMinReadySeconds();
         boolean same =
                 annotations.equals(Revisions.annotations(fresh))

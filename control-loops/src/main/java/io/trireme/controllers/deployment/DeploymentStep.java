@@ -97,7 +97,7 @@ final class DeploymentStep {
             return true;
         }
         DeploymentStatus status = StatusPlan.copy(deployment);
-        status.setCollisionCount(Counts.orZero(status.getCollisionCount()) + 1);
+        status.setCollisionCount(Counts.saturated(Counts.orZero(status.getCollisionCount()) + 1L));
         boolean _ = updateStatus(status);
         return false;
     }

@@ -32,8 +32,8 @@ record ReplicaBounds(int desired, int maxSurge, int maxUnavailable) {
     }
 
     /** The most pods at any moment of a rollout. */
-    int maxTotal() {
-        return desired + maxSurge;
+    long maxTotal() {
+        return (long) desired + maxSurge;
     }
 
     /** The fewest available pods at any moment of a rollout. */

@@ -62,8 +62,14 @@ final class ReplicaSets {
         return wanted(set) > 0;
     }
 
+    /** A sum for a status, at most the largest int. */
     static int sum(Collection<ReplicaSet> sets, Function<ReplicaSet, Integer> count) {
-        return sets.stream().mapToInt(count::apply).sum();
+        return Counts.saturated(sets.stream().mapToLong(count::apply).sum());
+    }
+
+    /** The pods that the sets want together, which may be more than an int holds. */
+    static long totalWanted(Collection<ReplicaSet> sets) {
+        return sets.stream().mapToLong(ReplicaSets::wanted).sum();
     }
 
     private static String created(ReplicaSet set) {

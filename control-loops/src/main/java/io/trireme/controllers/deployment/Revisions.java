@@ -40,13 +40,18 @@ final class Revisions {
         return number(annotations(object).get(REVISION));
     }
 
+    /** The revision after those of these sets. */
+    static long next(Collection<ReplicaSet> sets) {
+        return Math.min(max(sets), Long.MAX_VALUE - 1) + 1;
+    }
+
     static long max(Collection<ReplicaSet> sets) {
         return sets.stream().mapToLong(Revisions::of).max().orElse(0);
     }
 
     /** A size annotation, zero if absent or malformed. */
-    static int size(ReplicaSet set, String annotation) {
-        return (int) number(annotations(set).get(annotation));
+    static long size(ReplicaSet set, String annotation) {
+        return number(annotations(set).get(annotation));
     }
 
     static Map<String, String> annotations(HasMetadata object) {
@@ -58,7 +63,7 @@ final class Revisions {
     static SortedMap<String, String> withSizes(Map<String, String> before, ReplicaBounds bounds) {
         var after = new TreeMap<>(before);
         after.put(DESIRED, Integer.toString(bounds.desired()));
-        after.put(MAX, Integer.toString(bounds.maxTotal()));
+        after.put(MAX, Long.toString(bounds.maxTotal()));
         return after;
     }
 
@@ -86,10 +91,8 @@ final class Revisions {
     private static String appended(String history, long revision) {
         String appended =
                 history == null || history.isEmpty() ? "" + revision : history + "," + revision;
-        while (appended.length() > HISTORY_LENGTH_MAX) {
-            appended = appended.substring(appended.indexOf(',') + 1);
-        }
-        return appended;
+        int excess = appended.length() - HISTORY_LENGTH_MAX;
+        return excess > 0 ? appended.substring(appended.indexOf(',', excess - 1) + 1) : appended;
     }
 
     private static long number(String text) {

@@ -15,11 +15,11 @@ final class RolloutPlan {
         if (DeploymentState.recreates(state.deployment())) {
             return bounds.desired();
         }
-        int total = ReplicaSets.sum(state.all(), ReplicaSets::wanted);
+        long total = ReplicaSets.totalWanted(state.all());
         if (total >= bounds.maxTotal()) {
             return present;
         }
-        return present + Math.min(bounds.maxTotal() - total, bounds.desired() - present);
+        return (int) Math.min(present + bounds.maxTotal() - total, bounds.desired());
     }
 
     /** Scales the new set towards its size; true if that is this step's work. */
@@ -37,9 +37,9 @@ final class RolloutPlan {
         if (state.activeOld().isEmpty()) {
             return false;
         }
-        int total = ReplicaSets.sum(state.all(), ReplicaSets::wanted);
+        long total = ReplicaSets.totalWanted(state.all());
         int unavailable = wanted(fresh) - serving(fresh);
-        int spare = total - state.bounds().minAvailable() - unavailable;
+        long spare = total - state.bounds().minAvailable() - unavailable;
         if (spare <= 0) {
             return false;
         }
@@ -49,10 +49,10 @@ final class RolloutPlan {
     }
 
     /** Pods that are not available serve nobody, so they go first. */
-    private static boolean removeUnhealthy(DeploymentState state, int spare) {
-        int removed = 0;
+    private static boolean removeUnhealthy(DeploymentState state, long spare) {
+        long removed = 0;
         for (ReplicaSet set : state.activeOld()) {
-            int unhealthy = Math.min(spare - removed, wanted(set) - serving(set));
+            int unhealthy = (int) Math.min(spare - removed, wanted(set) - serving(set));
             if (unhealthy > 0) {
                 state.scaleIfNeeded(set, wanted(set) - unhealthy);
                 removed += unhealthy;

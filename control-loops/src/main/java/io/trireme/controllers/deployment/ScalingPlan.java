@@ -61,41 +61,41 @@ final class ScalingPlan {
     private static void scaleInProportion(DeploymentState state) {
         List<ReplicaSet> active =
                 new ArrayList<>(state.all().stream().filter(ReplicaSets::active).toList());
-        int total = ReplicaSets.sum(active, ReplicaSets::wanted);
-        int allowed = state.bounds().desired() > 0 ? state.bounds().maxTotal() : 0;
-        int toAdd = allowed - total;
+        long total = ReplicaSets.totalWanted(active);
+        long allowed = state.bounds().desired() > 0 ? state.bounds().maxTotal() : 0;
+        long toAdd = allowed - total;
         Comparator<ReplicaSet> largestFirst =
                 toAdd > 0 ? ReplicaSets.LARGEST_THEN_NEWEST : ReplicaSets.LARGEST_THEN_OLDEST;
         active.sort(largestFirst);
-        Map<ReplicaSet, Integer> sizes = new LinkedHashMap<>();
-        int added = 0;
+        Map<ReplicaSet, Long> sizes = new LinkedHashMap<>();
+        long added = 0;
         for (ReplicaSet set : active) {
-            int share = toAdd == 0 ? 0 : share(set, state, toAdd, added);
+            long share = toAdd == 0 ? 0 : share(set, state, toAdd, added);
             sizes.put(set, wanted(set) + share);
             added += share;
         }
-        int leftover = toAdd - added;
+        long leftover = toAdd - added;
         for (int i = 0; i < active.size(); i++) {
-            int size = sizes.get(active.get(i)) + (i == 0 ? leftover : 0);
-            state.scale(active.get(i), Math.max(0, size));
+            long size = sizes.get(active.get(i)) + (i == 0 ? leftover : 0);
+            state.scale(active.get(i), Math.clamp(size, 0, Integer.MAX_VALUE));
         }
     }
 
-    private static int share(ReplicaSet set, DeploymentState state, int toAdd, int added) {
+    private static long share(ReplicaSet set, DeploymentState state, long toAdd, long added) {
         if (wanted(set) == 0 || toAdd == added) {
             return 0;
         }
-        int left = toAdd - added;
-        int fraction = fraction(set, state);
+        long left = toAdd - added;
+        long fraction = fraction(set, state);
         return toAdd > 0 ? Math.min(fraction, left) : Math.max(fraction, left);
     }
 
     /** By how much a set grows (shrinks if negative) when it keeps its part of the Deployment. */
-    private static int fraction(ReplicaSet set, DeploymentState state) {
+    private static long fraction(ReplicaSet set, DeploymentState state) {
         if (state.bounds().desired() == 0) {
             return -wanted(set);
         }
-        int maxBefore = Revisions.size(set, Revisions.MAX);
+        long maxBefore = Revisions.size(set, Revisions.MAX);
         if (maxBefore <= 0) {
             Integer replicas = StatusPlan.current(state.deployment()).getReplicas();
             maxBefore = replicas == null ? 0 : replicas;
@@ -104,6 +104,6 @@ final class ScalingPlan {
             return 0;
         }
         double size = (double) wanted(set) * state.bounds().maxTotal() / maxBefore;
-        return (int) Math.floor(size + 0.5) - wanted(set);
+        return (long) Math.floor(size + 0.5) - wanted(set);
     }
 }

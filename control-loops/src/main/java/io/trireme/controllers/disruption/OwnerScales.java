@@ -94,7 +94,9 @@ final class OwnerScales {
             }
         }
         return new Answer.Known(
-                replicasByOwner.values().stream().mapToInt(Integer::intValue).sum(), unmanaged);
+                Counts.saturated(
+                        replicasByOwner.values().stream().mapToLong(Integer::longValue).sum()),
+                unmanaged);
     }
 
     private Found find(String namespace, OwnerReference reference) throws InterruptedException {

@@ -51,7 +51,7 @@ final class HistoryPlan {
                 revisions.reversed().stream()
                         .filter(revision -> holds(revision, template))
                         .findFirst();
-        long next = number(newest) + 1;
+        long next = Math.min(number(newest), Long.MAX_VALUE - 1) + 1;
         if (equal.isEmpty()) {
             return new Place.Missing(next);
         }
@@ -73,10 +73,15 @@ final class HistoryPlan {
      */
     static int collisions(ControllerRevision revision, PodTemplateSpec template, int counted) {
         String name = revision.getMetadata().getName();
-        return IntStream.range(counted, counted + COLLISIONS_MAX)
+        return collisionCounts(counted)
                 .filter(collisions -> name.endsWith("-" + hash(template, collisions)))
                 .findFirst()
                 .orElse(counted);
+    }
+
+    /** The collision counts to try for a name, from the one in the status on. */
+    static IntStream collisionCounts(int counted) {
+        return IntStream.rangeClosed(counted, Counts.saturated(counted + COLLISIONS_MAX - 1L));
     }
 
     /** Whether a revision holds this template, however it is written. */

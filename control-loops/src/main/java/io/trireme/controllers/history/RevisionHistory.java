@@ -111,8 +111,7 @@ public final class RevisionHistory<O extends HasMetadata> {
     private Versions create(
             Workload<O> workload, long number, int collisionCount, List<ControllerRevision> known)
             throws InterruptedException {
-        int limit = collisionCount + HistoryPlan.COLLISIONS_MAX;
-        for (int collisions = collisionCount; collisions < limit; collisions++) {
+        for (int collisions : HistoryPlan.collisionCounts(collisionCount).toArray()) {
             Optional<ControllerRevision> created =
                     createOrFind(workload, newRevision(workload, number, collisions));
             if (created.isPresent()) {

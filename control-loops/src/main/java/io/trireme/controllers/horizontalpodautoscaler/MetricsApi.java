@@ -4,6 +4,7 @@ import static io.trireme.controllers.horizontalpodautoscaler.MetricsCall.encode;
 
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricIdentifier;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricSpec;
+import io.trireme.api.pod.Amounts;
 import io.trireme.api.quantity.Quantity;
 import io.trireme.api.quantity.QuantityFormatException;
 import io.trireme.api.text.Durations;
@@ -111,7 +112,7 @@ final class MetricsApi {
             if (amount.isMissingNode()) {
                 return Optional.empty();
             }
-            sum += Quantity.parse(amount.asString()).milliValue();
+            sum = Amounts.saturatedSum(sum, Quantity.parse(amount.asString()).milliValue());
             found = true;
         }
         return found ? Optional.of(sum) : Optional.empty();

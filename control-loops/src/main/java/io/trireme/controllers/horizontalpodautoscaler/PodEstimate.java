@@ -1,6 +1,7 @@
 package io.trireme.controllers.horizontalpodautoscaler;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.Amounts;
 import io.trireme.controllers.horizontalpodautoscaler.Reading.Sample;
 
 import java.util.List;
@@ -60,12 +61,15 @@ sealed interface PodEstimate {
         public Optional<Usage> usage(Map<String, Long> milliByPod) {
             var compared = new TreeMap<>(milliByPod);
             compared.keySet().retainAll(requests.keySet());
-            long asked = compared.keySet().stream().mapToLong(requests::get).sum();
+            long asked =
+                    compared.keySet().stream()
+                            .mapToLong(requests::get)
+                            .reduce(0, Amounts::saturatedSum);
             if (asked == 0) {
                 return Optional.empty();
             }
             long used = sum(compared);
-            int percent = (int) (used * 100 / asked);
+            int percent = (int) (used * 100.0 / asked);
             return Optional.of(
                     new Usage(
                             (double) percent / percentTarget,
@@ -75,12 +79,14 @@ sealed interface PodEstimate {
 
         @Override
         public long assumed(String pod) {
-            return requests.get(pod) * Math.max(100, percentTarget) / 100;
+            return (long) ((double) requests.get(pod) * Math.max(100, percentTarget) / 100);
         }
     }
 
     private static long sum(Map<String, Long> milliByPod) {
-        return milliByPod.values().stream().mapToLong(Long::longValue).sum();
+        return milliByPod.values().stream()
+                .mapToLong(Long::longValue)
+                .reduce(0, Amounts::saturatedSum);
     }
 
     /** What is wrong before any measure is taken; empty if nothing. */

@@ -3,6 +3,7 @@ package io.trireme.controllers.horizontalpodautoscaler;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.trireme.api.pod.Amounts;
 import io.trireme.api.quantity.Quantity;
 import io.trireme.api.quota.PodAmounts;
 import io.trireme.client.json.ObjectCodec;
@@ -53,7 +54,7 @@ record PodRequests(SortedMap<String, Long> milliByPod, String problem) {
                             "missing request for %s in container %s of Pod %s"
                                     .formatted(resource, one.getName(), name));
                 }
-                sum += Quantity.parse(amount.toString()).milliValue();
+                sum = Amounts.saturatedSum(sum, Quantity.parse(amount.toString()).milliValue());
             }
             requests.put(name, sum);
         }

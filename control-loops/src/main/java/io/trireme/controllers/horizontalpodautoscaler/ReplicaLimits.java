@@ -160,7 +160,7 @@ final class ReplicaLimits {
     }
 
     private long furthest(HPAScalingPolicy policy, int direction) {
-        long before = before(policy);
+        long before = Counts.saturated(before(policy));
         long change = (long) direction * Counts.orZero(policy.getValue());
         if (!PERCENT.equals(policy.getType())) {
             return before + change;

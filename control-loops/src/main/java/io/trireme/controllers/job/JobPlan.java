@@ -3,6 +3,7 @@ package io.trireme.controllers.job;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.kinds.job.IndexSet;
 import io.trireme.controllers.workload.DeletionRanking;
+import io.trireme.controllers.workload.LazyList;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +42,7 @@ record JobPlan(
 
     JobPlan {
         delete = List.copyOf(delete);
-        create = List.copyOf(create);
+        create = Collections.unmodifiableList(create); // A copy would build a lazy list.
         track = List.copyOf(track);
     }
 
@@ -172,9 +173,9 @@ record JobPlan(
         }
         List<Pod> pods =
                 state.indexed()
-                        ? openIndexes(state, count).stream()
-                                .map(index -> JobPods.create(state.job(), index, Optional.empty()))
-                                .toList()
+                        ? LazyList.of(
+                                openIndexes(state, count),
+                                index -> JobPods.create(state.job(), index, Optional.empty()))
                         : Collections.nCopies(count, JobPods.create(state.job()));
         return new Creation(pods, Optional.empty());
     }
@@ -194,17 +195,25 @@ record JobPlan(
     /** Pods for indexes with a back-off of their own: those that wait don't hold up the others. */
     private static Creation replace(JobState state, int count, Instant now) {
         Map<Integer, Pod> failed = state.toReplace();
-        List<Pod> pods = new ArrayList<>();
+        List<Integer> due = new ArrayList<>();
         Optional<Duration> next = Optional.empty();
         for (int index : openIndexes(state, count + failed.size())) {
             Optional<Pod> last = Optional.ofNullable(failed.get(index));
             Duration wait = last.map(pod -> PodBackoff.remaining(pod, now)).orElse(Duration.ZERO);
             if (!wait.isZero()) {
                 next = earlier(next, Optional.of(wait));
-            } else if (pods.size() < count) {
-                pods.add(JobPods.create(state.job(), index, last));
+            } else if (due.size() < count) {
+                due.add(index);
             }
         }
-        return new Creation(pods, next);
+        return new Creation(
+                LazyList.of(
+                        due,
+                        index ->
+                                JobPods.create(
+                                        state.job(),
+                                        index,
+                                        Optional.ofNullable(failed.get(index)))),
+                next);
     }
 }

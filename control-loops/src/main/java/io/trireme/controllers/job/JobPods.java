@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.trireme.controllers.workload.Counts;
 import io.trireme.controllers.workload.Finalizers;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.controllers.workload.PodTemplates;
@@ -31,7 +32,7 @@ final class JobPods {
     /** What a generated name leaves of 63 characters for its prefix. */
     private static final int PREFIX_LENGTH_MAX = 58;
 
-    private static final int DIGITS_MAX = 9;
+    private static final int DIGITS_MAX = 10;
 
     private JobPods() {}
 
@@ -51,8 +52,8 @@ final class JobPods {
     }
 
     /** All failures of earlier pods of the same index. */
-    static int allFailures(Pod pod) {
-        return failures(pod) + number(pod, IGNORED).orElse(0);
+    static long allFailures(Pod pod) {
+        return (long) failures(pod) + number(pod, IGNORED).orElse(0);
     }
 
     /** Users can write annotations, so anything may stand there. */
@@ -62,7 +63,7 @@ final class JobPods {
         if (text == null || text.isEmpty() || text.length() > DIGITS_MAX) {
             return OptionalInt.empty();
         }
-        int number = 0;
+        long number = 0;
         for (int i = 0; i < text.length(); i++) {
             int digit = text.charAt(i) - '0';
             if (digit < 0 || digit > 9) {
@@ -70,7 +71,7 @@ final class JobPods {
             }
             number = number * 10 + digit;
         }
-        return OptionalInt.of(number);
+        return number > Integer.MAX_VALUE ? OptionalInt.empty() : OptionalInt.of((int) number);
     }
 
     /** A new pod of a Job without indexes; the server completes its name. */
@@ -128,8 +129,8 @@ final class JobPods {
         }
         Pod before = replaced.get();
         boolean counts = PodFailure.of(job.getSpec().getPodFailurePolicy(), before).counts();
-        int failures = failures(before) + (counts ? 1 : 0);
-        int ignored = allFailures(before) + 1 - failures;
+        int failures = Counts.saturated(failures(before) + (counts ? 1L : 0L));
+        int ignored = Counts.saturated(allFailures(before) + 1 - failures);
         return ignored == 0
                 ? Map.of(FAILURES, Integer.toString(failures))
                 : Map.of(FAILURES, Integer.toString(failures), IGNORED, Integer.toString(ignored));

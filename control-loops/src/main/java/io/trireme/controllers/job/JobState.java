@@ -196,16 +196,17 @@ final class JobState {
         if (indexed()) {
             return (int) completedIndexes.count();
         }
-        return Counts.orZero(status.getSucceeded())
-                + notedSucceeded().size()
-                + (int) unnoted().filter(JobState::succeeded).count();
+        return Counts.saturated(
+                unnoted().filter(JobState::succeeded).count()
+                        + Counts.orZero(status.getSucceeded())
+                        + notedSucceeded().size());
     }
 
     /** All failures that count, counted or not. */
-    int failed() {
-        return Counts.orZero(status.getFailed())
-                + notedFailed().size()
-                + (int) unnoted().filter(this::failed).filter(pod -> failure(pod).counts()).count();
+    long failed() {
+        return unnoted().filter(this::failed).filter(pod -> failure(pod).counts()).count()
+                + Counts.orZero(status.getFailed())
+                + notedFailed().size();
     }
 
     /** Indexes that have succeeded, whether the status knows it or not. */
@@ -246,7 +247,7 @@ final class JobState {
     }
 
     private static Pod later(Pod one, Pod other) {
-        return Comparator.comparingInt(JobPods::allFailures)
+        return Comparator.comparingLong(JobPods::allFailures)
                                 .thenComparing(PodBackoff::endedAt)
                                 .compare(one, other)
                         > 0

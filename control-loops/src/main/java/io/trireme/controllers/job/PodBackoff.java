@@ -76,7 +76,7 @@ record PodBackoff(SortedMap<String, Instant> failures, Instant lastSuccess) {
                 JobPods.allFailures(lastFailed) + 1, endedAt.isAfter(now) ? now : endedAt, now);
     }
 
-    private static Duration remaining(int failures, Instant last, Instant now) {
+    private static Duration remaining(long failures, Instant last, Instant now) {
         Duration backoff = FIRST.multipliedBy(1L << Math.min(failures - 1, FAILURES_MAX));
         Duration left =
                 Duration.between(
@@ -123,6 +123,6 @@ record PodBackoff(SortedMap<String, Instant> failures, Instant lastSuccess) {
     private static Optional<Instant> deleted(Pod pod) {
         long grace = Counts.orZero(pod.getMetadata().getDeletionGracePeriodSeconds());
         return Timestamps.parse(pod.getMetadata().getDeletionTimestamp())
-                .map(at -> at.minusSeconds(grace));
+                .map(at -> at.minus(Timestamps.seconds(grace)));
     }
 }

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.UncountedTerminatedPods;
 import io.trireme.api.kinds.job.IndexSet;
 import io.trireme.api.pod.PodStates;
 import io.trireme.api.pod.Timestamps;
+import io.trireme.controllers.workload.Counts;
 import io.trireme.controllers.workload.JobStates;
 
 import java.time.Instant;
@@ -194,10 +195,11 @@ final class StatusPlan {
         if (uncounted != null) {
             uncounted.getSucceeded().stream().filter(stillTracked).forEach(succeeded::add);
             uncounted.getFailed().stream().filter(stillTracked).forEach(failed::add);
-            int newSucceeded = uncounted.getSucceeded().size() - succeeded.size();
-            int newFailed = uncounted.getFailed().size() - failed.size();
-            status.setSucceeded(omitZero(orZero(status.getSucceeded()) + newSucceeded));
-            status.setFailed(omitZero(orZero(status.getFailed()) + newFailed));
+            long newSucceeded = (long) uncounted.getSucceeded().size() - succeeded.size();
+            long newFailed = (long) uncounted.getFailed().size() - failed.size();
+            status.setSucceeded(
+                    omitZero(Counts.saturated(orZero(status.getSucceeded()) + newSucceeded)));
+            status.setFailed(omitZero(Counts.saturated(orZero(status.getFailed()) + newFailed)));
         }
         status.setUncountedTerminatedPods(new UncountedTerminatedPods(failed, succeeded));
     }

@@ -126,7 +126,7 @@ record Verdict(boolean success, String reason, String message) {
             return Optional.empty();
         }
         Instant start = Timestamps.parse(state.status().getStartTime()).orElse(now);
-        return Optional.of(Duration.between(now, start.plusSeconds(seconds)));
+        return Optional.of(Duration.between(now, start.plus(Timestamps.seconds(seconds))));
     }
 
     private static Optional<Verdict> failedIndexes(JobState state) {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Creates and deletes the pods of one owner, whose names the server completes. Each success and
@@ -49,7 +50,8 @@ public final class OwnedPods {
     public SlowStart.Outcome<Pod> create(List<Pod> wanted, SlowStart calls)
             throws InterruptedException {
         List<Callable<Pod>> creations = new ArrayList<>();
-        wanted.forEach(pod -> creations.add(() -> create(pod)));
+        // By index, so that a lazy list builds only the pods that are tried.
+        IntStream.range(0, wanted.size()).forEach(i -> creations.add(() -> create(wanted.get(i))));
         SlowStart.Outcome<Pod> outcome = calls.run(creations);
         return new SlowStart.Outcome<>(
                 outcome.results(),

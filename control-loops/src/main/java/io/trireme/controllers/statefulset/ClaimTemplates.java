@@ -34,7 +34,7 @@ final class ClaimTemplates {
         return templates == null ? List.of() : templates;
     }
 
-    static String name(StatefulSet set, PersistentVolumeClaim template, int ordinal) {
+    static String name(StatefulSet set, PersistentVolumeClaim template, long ordinal) {
         return template.getMetadata().getName() + "-" + PodIdentity.podName(set, ordinal);
     }
 
@@ -47,7 +47,7 @@ final class ClaimTemplates {
 
     /** A claim as it is created, already owned as its retention policy asks. */
     static PersistentVolumeClaim newClaim(
-            StatefulSet set, PersistentVolumeClaim template, int ordinal) {
+            StatefulSet set, PersistentVolumeClaim template, long ordinal) {
         return new PersistentVolumeClaimBuilder()
                 .withNewMetadata()
                 .withName(name(set, template, ordinal))
@@ -62,7 +62,7 @@ final class ClaimTemplates {
     }
 
     /** A pod's volumes, where those of claims replace others of the same name. */
-    static List<Volume> volumes(StatefulSet set, int ordinal, Pod pod) {
+    static List<Volume> volumes(StatefulSet set, long ordinal, Pod pod) {
         List<Volume> volumes = new ArrayList<>();
         for (PersistentVolumeClaim template : templates(set)) {
             volumes.add(
@@ -81,7 +81,7 @@ final class ClaimTemplates {
     }
 
     /** Whether a pod has the volume of each of its claims. */
-    static boolean mounted(StatefulSet set, int ordinal, Pod pod) {
+    static boolean mounted(StatefulSet set, long ordinal, Pod pod) {
         Map<String, String> claimByVolume = new TreeMap<>();
         for (Volume volume : PodClaims.volumes(pod)) {
             if (volume.getPersistentVolumeClaim() != null) {

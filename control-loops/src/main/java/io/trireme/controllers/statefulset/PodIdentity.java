@@ -21,7 +21,7 @@ final class PodIdentity {
     static final String POD_INDEX = "apps.kubernetes.io/pod-index";
     static final String REVISION = "controller-revision-hash";
 
-    private static final Pattern NAME = Pattern.compile("(.+)-(0|[1-9][0-9]{0,8})");
+    private static final Pattern NAME = Pattern.compile("(.+)-(0|[1-9][0-9]{0,9})");
 
     private PodIdentity() {}
 
@@ -29,15 +29,15 @@ final class PodIdentity {
         return Owners.controllerReference(set, "apps/v1", "StatefulSet");
     }
 
-    static String podName(StatefulSet set, int ordinal) {
+    static String podName(StatefulSet set, long ordinal) {
         return set.getMetadata().getName() + "-" + ordinal;
     }
 
     /** The ordinal in a pod's name, if it is a name that this set gives. */
-    static Optional<Integer> ordinal(StatefulSet set, Pod pod) {
+    static Optional<Long> ordinal(StatefulSet set, Pod pod) {
         Matcher name = NAME.matcher(pod.getMetadata().getName());
         return name.matches() && name.group(1).equals(set.getMetadata().getName())
-                ? Optional.of(Integer.valueOf(name.group(2)))
+                ? Optional.of(Long.valueOf(name.group(2)))
                 : Optional.empty();
     }
 
@@ -47,7 +47,7 @@ final class PodIdentity {
         return labels == null ? "" : labels.getOrDefault(REVISION, "");
     }
 
-    static Pod newPod(StatefulSet set, StatefulSetState.Version version, int ordinal) {
+    static Pod newPod(StatefulSet set, StatefulSetState.Version version, long ordinal) {
         String name = podName(set, ordinal);
         String service = set.getSpec().getServiceName();
         Pod pod = PodTemplates.newPod(set, reference(set), version.template());
@@ -55,7 +55,7 @@ final class PodIdentity {
                 .editMetadata()
                 .withName(name)
                 .addToLabels(POD_NAME, name)
-                .addToLabels(POD_INDEX, Integer.toString(ordinal))
+                .addToLabels(POD_INDEX, Long.toString(ordinal))
                 .addToLabels(REVISION, version.name())
                 .endMetadata()
                 .editOrNewSpec()
@@ -71,7 +71,7 @@ final class PodIdentity {
      * adopted, or someone took a label away. Volumes of a pod can't change, so the server will
      * refuse them, and say so in an event.
      */
-    static Optional<Pod> repaired(StatefulSet set, int ordinal, Pod pod) {
+    static Optional<Pod> repaired(StatefulSet set, long ordinal, Pod pod) {
         String name = pod.getMetadata().getName();
         Map<String, String> labels = pod.getMetadata().getLabels();
         boolean named = labels != null && name.equals(labels.get(POD_NAME));
@@ -83,7 +83,7 @@ final class PodIdentity {
                 new PodBuilder(pod)
                         .editMetadata()
                         .addToLabels(POD_NAME, name)
-                        .addToLabels(POD_INDEX, Integer.toString(ordinal))
+                        .addToLabels(POD_INDEX, Long.toString(ordinal))
                         .endMetadata()
                         .editSpec()
                         .withVolumes(

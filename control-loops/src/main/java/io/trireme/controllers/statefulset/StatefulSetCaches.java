@@ -7,10 +7,11 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.controllers.history.WorkloadCaches;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * What the controller knows of the cluster.
@@ -20,19 +21,17 @@ import java.util.TreeMap;
  *     refused
  */
 record StatefulSetCaches(WorkloadCaches<StatefulSet> own, Informer<PersistentVolumeClaim> claims) {
-    /** The claims, by name, of all pods that a set has or wants. */
+    /** The claims, by name, of the pods that a set has or creates in this step. */
     Map<String, PersistentVolumeClaim> claims(StatefulSet set, List<Pod> owned) {
         if (ClaimTemplates.templates(set).isEmpty()) {
             return Map.of();
         }
-        List<Integer> ordinals = new ArrayList<>();
+        Set<Long> ordinals = new TreeSet<>();
         owned.forEach(pod -> PodIdentity.ordinal(set, pod).ifPresent(ordinals::add));
-        for (int i = 0; i < StatefulSetState.replicas(set); i++) {
-            ordinals.add(StatefulSetState.start(set) + i);
-        }
+        ordinals.addAll(StatefulSetState.stepOrdinals(set, ordinals));
         Map<String, PersistentVolumeClaim> found = new TreeMap<>();
         for (PersistentVolumeClaim template : ClaimTemplates.templates(set)) {
-            for (int ordinal : ordinals) {
+            for (long ordinal : ordinals) {
                 String name = ClaimTemplates.name(set, template, ordinal);
                 claims.find(new ObjectKey(set.getMetadata().getNamespace(), name))
                         .ifPresent(claim -> found.put(name, claim));

@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Keeps the pods of StatefulSets, each with its name and claims. */
 public final class StatefulSetLoop {
@@ -198,7 +199,7 @@ public final class StatefulSetLoop {
             throws InterruptedException {
         var actor = new StatefulPods(state.set(), caches.own().writes().ofDependents(), term);
         List<Callable<Optional<Pod>>> calls = new ArrayList<>();
-        plan.forEach(work -> calls.add(() -> actor.act(work)));
+        IntStream.range(0, plan.size()).forEach(i -> calls.add(() -> actor.act(plan.get(i))));
         var outcome = state.ordered() ? SlowStart.inOrder(calls) : slowStart.run(calls);
         outcome.results().stream()
                 .flatMap(Optional::stream)

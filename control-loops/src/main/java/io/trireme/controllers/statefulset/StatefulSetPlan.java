@@ -10,11 +10,13 @@ import io.trireme.controllers.statefulset.PodWork.DeletePod;
 import io.trireme.controllers.statefulset.PodWork.OwnClaim;
 import io.trireme.controllers.statefulset.PodWork.Step;
 import io.trireme.controllers.statefulset.PodWork.UpdatePod;
+import io.trireme.controllers.workload.LazyList;
 
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The next work for the pods of a StatefulSet: first the wanted ones, lowest ordinal first, then
@@ -24,7 +26,9 @@ import java.util.Optional;
 final class StatefulSetPlan {
     private final StatefulSetState state;
     private final Instant now;
-    private final List<PodWork> work = new ArrayList<>();
+
+    /** Suppliers, so that new pods and claims are built only when their turn comes. */
+    private final List<Supplier<PodWork>> work = new ArrayList<>();
 
     private StatefulSetPlan(StatefulSetState state, Instant now) {
         this.state = state;
@@ -37,12 +41,12 @@ final class StatefulSetPlan {
         if (plan.keepWanted() && plan.removeSurplus()) {
             plan.updateOutdated();
         }
-        return List.copyOf(plan.work);
+        return LazyList.of(plan.work, Supplier::get);
     }
 
     /** True when what comes next may begin. */
     private boolean keepWanted() {
-        for (int ordinal = state.start(); ordinal < state.end(); ordinal++) {
+        for (long ordinal : state.stepOrdinals()) {
             Optional<Pod> pod = state.pod(ordinal);
             if (pod.isPresent()) {
                 keep(ordinal, pod.get());
@@ -56,16 +60,25 @@ final class StatefulSetPlan {
         return true;
     }
 
-    private void create(int ordinal) {
+    private void create(long ordinal) {
+        String podName = PodIdentity.podName(state.set(), ordinal);
+        boolean claimLeaves =
+                ClaimTemplates.templates(state.set()).stream()
+                        .map(template -> ClaimTemplates.name(state.set(), template, ordinal))
+                        .flatMap(name -> state.claim(name).stream())
+                        .anyMatch(claim -> ClaimTemplates.leaves(state.set(), podName, claim));
+        if (!claimLeaves) {
+            work.add(() -> creation(ordinal));
+        }
+    }
+
+    private PodWork creation(long ordinal) {
         Pod pod = PodIdentity.newPod(state.set(), state.versionFor(ordinal), ordinal);
         List<Step> steps = new ArrayList<>();
         for (PersistentVolumeClaim template : ClaimTemplates.templates(state.set())) {
             String name = ClaimTemplates.name(state.set(), template, ordinal);
             Optional<PersistentVolumeClaim> claim = state.claim(name);
-            if (claim.isPresent()
-                    && ClaimTemplates.leaves(state.set(), podName(pod), claim.get())) {
-                return;
-            }
+
             if (claim.filter(one -> one.getMetadata().getDeletionTimestamp() != null).isPresent()) {
                 steps.add(new AwaitClaim(name));
             } else {
@@ -73,15 +86,15 @@ final class StatefulSetPlan {
             }
         }
         steps.add(new CreatePod());
-        work.add(new PodWork(pod, steps));
+        return new PodWork(pod, steps);
     }
 
-    private void keep(int ordinal, Pod pod) {
+    private void keep(long ordinal, Pod pod) {
         if (PodStates.terminating(pod)) {
             return;
         }
         if (PodStates.finished(pod)) {
-            work.add(new PodWork(pod, List.of(new DeletePod())));
+            add(pod, List.of(new DeletePod()));
             return;
         }
         List<Step> steps = new ArrayList<>();
@@ -98,7 +111,7 @@ final class StatefulSetPlan {
     }
 
     private Optional<Step> claimStep(
-            PersistentVolumeClaim template, int ordinal, Optional<PersistentVolumeClaim> claim) {
+            PersistentVolumeClaim template, long ordinal, Optional<PersistentVolumeClaim> claim) {
         if (claim.isEmpty()) {
             return Optional.of(
                     new CreateClaim(ClaimTemplates.newClaim(state.set(), template, ordinal)));
@@ -115,16 +128,16 @@ final class StatefulSetPlan {
     /** True when what comes next may begin. */
     private boolean removeSurplus() {
         List<Pod> condemned = state.condemned();
-        List<Pod> removable = state.ordered() ? highestRemovable(condemned) : condemned;
+        List<Pod> removable = state.ordered() ? highestRemovable(condemned) : List.of();
         for (Pod pod : condemned) {
             List<Step> steps = new ArrayList<>();
-            int ordinal = PodIdentity.ordinal(state.set(), pod).orElseThrow();
+            long ordinal = PodIdentity.ordinal(state.set(), pod).orElseThrow();
             for (PersistentVolumeClaim template : ClaimTemplates.templates(state.set())) {
                 state.claim(ClaimTemplates.name(state.set(), template, ordinal))
                         .flatMap(claim -> ownStep(podName(pod), Optional.of(pod), claim))
                         .ifPresent(steps::add);
             }
-            if (removable.contains(pod) && !PodStates.terminating(pod)) {
+            if ((!state.ordered() || removable.contains(pod)) && !PodStates.terminating(pod)) {
                 steps.add(new DeletePod());
             }
             add(pod, steps);
@@ -150,12 +163,12 @@ final class StatefulSetPlan {
         }
         List<Pod> outdated =
                 state.maxUnavailable().map(this::outdatedWithin).orElseGet(this::nextOutdated);
-        outdated.forEach(pod -> work.add(new PodWork(pod, List.of(new DeletePod()))));
+        outdated.forEach(pod -> add(pod, List.of(new DeletePod())));
     }
 
     /** The highest outdated pod, once all above it are available again. */
     private List<Pod> nextOutdated() {
-        for (int ordinal = state.end() - 1; ordinal >= state.updateStart(); ordinal--) {
+        for (long ordinal = state.end() - 1; ordinal >= state.updateStart(); ordinal--) {
             Optional<Pod> pod = state.pod(ordinal);
             if (pod.filter(this::replaceable).isPresent()) {
                 return List.of(pod.get());
@@ -172,22 +185,20 @@ final class StatefulSetPlan {
      * One that is unavailable itself costs nothing, or an update could never repair it.
      */
     private List<Pod> outdatedWithin(int maxUnavailable) {
-        int spare = maxUnavailable;
-        for (int ordinal = state.start(); ordinal < state.end(); ordinal++) {
-            if (state.pod(ordinal).filter(pod -> state.available(pod, now)).isEmpty()) {
-                spare--;
-            }
-        }
+        long available =
+                state.wantedFrom(state.start()).stream()
+                        .filter(pod -> state.available(pod, now))
+                        .count();
+        long spare = maxUnavailable - (StatefulSetState.replicas(state.set()) - available);
         List<Pod> outdated = new ArrayList<>();
-        for (int ordinal = state.end() - 1; ordinal >= state.updateStart(); ordinal--) {
-            Optional<Pod> pod = state.pod(ordinal).filter(this::replaceable);
-            if (pod.isEmpty()) {
+        for (Pod pod : state.wantedFrom(state.updateStart())) {
+            if (!replaceable(pod)) {
                 continue;
             }
-            if (!state.available(pod.get(), now)) {
-                outdated.add(pod.get());
+            if (!state.available(pod, now)) {
+                outdated.add(pod);
             } else if (spare > 0) {
-                outdated.add(pod.get());
+                outdated.add(pod);
                 spare--;
             }
         }
@@ -200,7 +211,7 @@ final class StatefulSetPlan {
 
     private void add(Pod pod, List<Step> steps) {
         if (!steps.isEmpty()) {
-            work.add(new PodWork(pod, steps));
+            work.add(() -> new PodWork(pod, steps));
         }
     }
 

@@ -10,17 +10,24 @@ import io.trireme.controllers.workload.Counts;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** A StatefulSet with its pods by ordinal and the two versions of its template. */
 final class StatefulSetState {
+    /** Pods created in one step; the rest follows when the cache shows these. */
+    static final int BURST_MAX = 500;
+
     private final StatefulSet set;
     private final Version current;
     private final Version update;
-    private final TreeMap<Integer, Pod> pods = new TreeMap<>();
+    private final TreeMap<Long, Pod> pods = new TreeMap<>();
     private final Map<String, PersistentVolumeClaim> claims;
 
     /**
@@ -49,7 +56,22 @@ final class StatefulSetState {
         owned.forEach(pod -> PodIdentity.ordinal(set, pod).ifPresent(at -> pods.put(at, pod)));
     }
 
-    static int start(StatefulSet set) {
+    /**
+     * The wanted ordinals that one step works on, lowest first: those that have a pod and the first
+     * {@value #BURST_MAX} that have none.
+     */
+    static SortedSet<Long> stepOrdinals(StatefulSet set, Set<Long> present) {
+        long end = start(set) + replicas(set);
+        SortedSet<Long> ordinals = new TreeSet<>(new TreeSet<>(present).subSet(start(set), end));
+        int missing = 0;
+        for (long ordinal = start(set); ordinal < end && missing < BURST_MAX; ordinal++) {
+            missing += ordinals.add(ordinal) ? 1 : 0;
+        }
+        return ordinals;
+    }
+
+    /** Ordinals are longs, because the start and the replicas may each be the largest int. */
+    static long start(StatefulSet set) {
         return set.getSpec().getOrdinals() == null
                 ? 0
                 : Counts.orZero(set.getSpec().getOrdinals().getStart());
@@ -82,17 +104,26 @@ final class StatefulSetState {
         return ordered(set);
     }
 
-    int start() {
+    long start() {
         return start(set);
     }
 
     /** The ordinal after the last wanted one. */
-    int end() {
+    long end() {
         return start() + replicas(set);
     }
 
-    Optional<Pod> pod(int ordinal) {
+    Optional<Pod> pod(long ordinal) {
         return Optional.ofNullable(pods.get(ordinal));
+    }
+
+    SortedSet<Long> stepOrdinals() {
+        return stepOrdinals(set, pods.keySet());
+    }
+
+    /** The wanted pods from an ordinal on, highest first. */
+    Collection<Pod> wantedFrom(long ordinal) {
+        return pods.subMap(Math.min(ordinal, end()), true, end(), false).descendingMap().values();
     }
 
     /** Pods that the set no longer wants, highest ordinal first. */
@@ -108,7 +139,7 @@ final class StatefulSetState {
     }
 
     /** The first ordinal that updates reach. The partition counts from the start ordinal. */
-    int updateStart() {
+    long updateStart() {
         return start() + rolling().map(one -> Counts.orZero(one.getPartition())).orElse(0);
     }
 
@@ -120,7 +151,7 @@ final class StatefulSetState {
     }
 
     /** What a pod made now gets. */
-    Version versionFor(int ordinal) {
+    Version versionFor(long ordinal) {
         return !updatesOnDelete(set) && ordinal < updateStart() ? current : update;
     }
 

@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.Toleration;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.api.pod.Tolerations;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +46,7 @@ sealed interface EvictionPlan {
                             .filter(one -> one.getTolerationSeconds() != null)
                             .map(one -> Math.max(0, one.getTolerationSeconds()))
                             .min(Long::compareTo)
-                            .map(seconds -> since.plus(Duration.ofSeconds(seconds)));
+                            .map(seconds -> since.plus(Timestamps.seconds(seconds)));
             if (end.isPresent() && (earliest.isEmpty() || end.get().isBefore(earliest.get()))) {
                 earliest = end;
             }

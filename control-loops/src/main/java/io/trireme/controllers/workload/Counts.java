@@ -19,7 +19,12 @@ public final class Counts {
         return value == 0 ? null : value;
     }
 
-    /** A number, or a percentage of a total; an absent one is zero. */
+    /** The int nearest to a sum of counts. */
+    public static int saturated(long value) {
+        return Math.clamp(value, Integer.MIN_VALUE, Integer.MAX_VALUE);
+    }
+
+    /** A number, or a percentage of a total, at most the largest int; an absent one is zero. */
     public static int ofTotal(IntOrString value, int total, boolean roundUp) {
         if (value == null) {
             return 0;
@@ -31,7 +36,9 @@ public final class Counts {
         if (!text.endsWith("%")) {
             throw new IllegalArgumentException("neither a number nor a percentage: " + text);
         }
-        long scaled = Long.parseLong(text.substring(0, text.length() - 1)) * total;
-        return (int) (roundUp ? Math.ceilDiv(scaled, 100) : Math.floorDiv(scaled, 100));
+        // A percentage may have any number of digits. Doubles are exact for every result that fits
+        // an int, and the cast saturates for the others.
+        double scaled = Double.parseDouble(text.substring(0, text.length() - 1)) * total / 100;
+        return (int) (roundUp ? Math.ceil(scaled) : Math.floor(scaled));
     }
 }

@@ -27,6 +27,8 @@ import java.util.function.BinaryOperator;
 public final class DeletionRanking {
     private static final String DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 
+    private static final long AGE_SECONDS_MAX = Long.MAX_VALUE / 1_000_000_000 - 1;
+
     private DeletionRanking() {}
 
     /**
@@ -104,7 +106,12 @@ public final class DeletionRanking {
         if (since.isEmpty()) {
             return -1;
         }
-        long nanos = Math.max(0, Duration.between(since.get(), now).toNanos());
+        long nanos = Math.max(0, nanos(Duration.between(since.get(), now)));
         return Long.SIZE - Long.numberOfLeadingZeros(nanos);
+    }
+
+    /** Saturates: a pod's status may carry a time that is centuries away. */
+    private static long nanos(Duration age) {
+        return Math.clamp(age.toSeconds(), -1, AGE_SECONDS_MAX) * 1_000_000_000 + age.toNanosPart();
     }
 }

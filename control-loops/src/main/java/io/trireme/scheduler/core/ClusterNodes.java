@@ -41,15 +41,16 @@ public final class ClusterNodes {
     public synchronized void put(Node node) {
         String name = node.getMetadata().getName();
         NodeState known = nodes.get(name);
-        if (known != null) {
-            nodes.put(name, known.withNode(node));
-            return;
-        }
+        nodes.put(name, known == null ? count(node) : known.withNode(node));
+    }
+
+    private NodeState count(Node node) {
+        String name = node.getMetadata().getName();
         NodeState state = NodeState.of(node);
         for (Share share : sharesByNode.getOrDefault(name, Map.of()).values()) {
             state = state.with(share);
         }
-        nodes.put(name, state);
+        return state;
     }
 
     public synchronized void remove(Node node) {
@@ -77,7 +78,10 @@ public final class ClusterNodes {
                     placedThere.remove(key);
                     return placedThere.isEmpty() ? null : placedThere;
                 });
-        nodes.computeIfPresent(placed.node(), (_, state) -> state.without(placed.share()));
+        nodes.computeIfPresent(
+                placed.node(),
+                (_, state) ->
+                        state.saturated() ? count(state.node()) : state.without(placed.share()));
     }
 
     public synchronized Optional<String> nodeOf(ObjectKey key) {

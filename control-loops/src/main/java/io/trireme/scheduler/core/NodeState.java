@@ -71,6 +71,11 @@ public record NodeState(
                 ports);
     }
 
+    /** Whether {@link #without} would be wrong, because a sum has saturated. */
+    boolean saturated() {
+        return requested.saturated() || scoredRequested.saturated();
+    }
+
     public String name() {
         return node.getMetadata().getName();
     }

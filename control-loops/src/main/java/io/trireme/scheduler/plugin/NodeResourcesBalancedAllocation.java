@@ -36,6 +36,6 @@ final class NodeResourcesBalancedAllocation implements ScorePlugin {
         if (capacity <= 0) {
             return 0;
         }
-        return Math.min(1, (double) (node.requested().amount(name) + more.amount(name)) / capacity);
+        return Math.min(1, ((double) node.requested().amount(name) + more.amount(name)) / capacity);
     }
 }

@@ -40,8 +40,10 @@ final class NodeResourcesFit implements FilterPlugin, ScorePlugin {
             if (capacity <= 0) {
                 continue;
             }
-            long used = node.scoredRequested().amount(name) + pod.scoredRequests().amount(name);
-            sum += used > capacity ? 0 : (capacity - used) * SCORE_MAX / capacity;
+            long used =
+                    Amounts.saturatedSum(
+                            node.scoredRequested().amount(name), pod.scoredRequests().amount(name));
+            sum += used > capacity ? 0 : (long) ((double) (capacity - used) * SCORE_MAX / capacity);
             counted++;
         }
         return counted == 0 ? 0 : sum / counted;

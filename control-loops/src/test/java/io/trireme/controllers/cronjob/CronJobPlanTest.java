@@ -53,6 +53,10 @@ a pause longer than the deadline  | 'schedule':'@every 10m','startingDeadlineSec
 and one that is over for too long | 'schedule':'@every 10m','startingDeadlineSeconds':20 | 'lastScheduleTime':'2026-01-01T00:00:00Z' | | again 570
 too late to start                 | 'schedule':'* * * * *','startingDeadlineSeconds':20 | | | again 30
 still in time                     | 'schedule':'* * * * *','startingDeadlineSeconds':40 | 'lastScheduleTime':'2025-12-31T21:00:00Z' | | start 00:10, again 30
+the largest deadline              | 'schedule':'* * * * *','startingDeadlineSeconds':9223372036854775807 | | | start 00:10, again 30
+minutes missed for 2,000 years    | 'schedule':'* * * * *','timeZone':'Europe/Berlin' | 'lastScheduleTime':'0026-01-01T00:00:00Z' | | TooManyMissedTimes, start 00:10, again 30
+seconds missed for 2,000 years    | 'schedule':'@every 1s' | 'lastScheduleTime':'0026-01-01T00:00:00Z' | | TooManyMissedTimes, start 00:10, again 1
+the largest history limits        | 'schedule':'30 * * * *','successfulJobsHistoryLimit':2147483647,'failedJobsHistoryLimit':2147483647 | | ok fail | succeeded, again 1170
 suspended                         | 'schedule':'* * * * *','suspend':true | | | nothing
 a time that never comes           | 'schedule':'0 0 31 2 *' | | | InvalidSchedule
 a time zone                       | 'schedule':'0 1 * * *','timeZone':'Europe/Berlin' | | | start 00:00, again 85770

@@ -85,6 +85,36 @@ class AutoscalerPlanTest {
                 conditions());
     }
 
+    @ParameterizedTest
+    @CsvSource({"Pods, 3", "Percent, 2147483646"})
+    void largestBoundsAndPoliciesReachTheMaximum(String type, int current) {
+        String policy =
+                "{\"type\":\"%s\",\"value\":2147483647,\"periodSeconds\":1800}".formatted(type);
+        String rules = UP.formatted("Max", 3600, policy);
+        String behavior = "{\"scaleUp\":%s,\"scaleDown\":%s}".formatted(rules, rules);
+        var seen = Seen.of(Seen.autoscaler(1, Integer.MAX_VALUE, behavior, METRIC), current, "1/1");
+
+        var plan =
+                AutoscalerPlan.of(
+                        seen, List.of(new Reading.Total(Long.MAX_VALUE)), fresh(current), status);
+
+        assertEquals(Integer.MAX_VALUE, plan.rescale().orElseThrow().replicas());
+    }
+
+    @Test
+    void largestUsageScalesUpNotDown() {
+        String metric =
+                """
+            {"type":"Resource","resource":{"name":"cpu","target":
+            {"type":"Utilization","averageUtilization":50}}}""";
+        String pods = Long.MAX_VALUE + "/100 " + Long.MAX_VALUE + "/100";
+        var seen = Seen.of(Seen.autoscaler(1, 10, "", metric), 2, pods);
+
+        var plan = AutoscalerPlan.of(seen, List.of(Seen.reading(pods)), fresh(2), status);
+
+        assertEquals(4, plan.rescale().orElseThrow().replicas());
+    }
+
     @Test
     void highestMetricCounts() {
         var plan = plan(Seen.autoscaler(1, 10, "", METRIC, METRIC), 3, fresh(3), 4, 5);

@@ -56,6 +56,10 @@ no deadline while suspended                | 'parallelism':1,'activeDeadlineSeco
 only ended pods are replaced               | 'parallelism':1,'podReplacementPolicy':'Failed' | | run~ | nothing
 ended ones are                             | 'parallelism':1,'podReplacementPolicy':'Failed' | | fail~ | create 1
 by default those being deleted are, too    | 'parallelism':1 | | run@10~ | create 1
+the largest Job starts with one burst      | 'completions':2147483647,'parallelism':2147483647 | | | create 500
+the largest deadline is far away           | 'parallelism':1,'activeDeadlineSeconds':9223372036854775807 | 'startTime':'2026-01-01T00:10:00Z' | run | again 316224000000
+the largest count of successes             | 'completions':2147483647,'parallelism':1 | 'succeeded':2147483647 | ok | ends CompletionsReached
+the largest count of failures              | 'parallelism':1,'backoffLimit':2147483647 | 'failed':2147483647 | fail | ends BackoffLimitExceeded
 a pod that was given up and is needed      | 'parallelism':1 | | run* | track a
 """)
     void plansPods(String behaviour, String spec, String status, String pods, String expected) {
@@ -93,6 +97,8 @@ success of certain indexes                 | 'completions':3,'parallelism':3,'su
 some of certain indexes                    | 'completions':9,'parallelism':3,'successPolicy':{'rules':[{'succeededIndexes':'0-8','succeededCount':1}]} | | 0=run 2=ok 3=run | ends SuccessPolicy
 any indexes, enough of them                | 'completions':9,'parallelism':2,'successPolicy':{'rules':[{'succeededIndexes':'7'},{'succeededCount':2}]} | 'completedIndexes':'1' | 0=run 2=ok | ends SuccessPolicy
 not enough of them                         | 'completions':9,'parallelism':1,'successPolicy':{'rules':[{'succeededCount':2}]} | | 0=run 2=ok | nothing
+the largest index gets its pod             | 'completions':2147483647,'parallelism':2 | 'completedIndexes':'0-2147483644' | 2147483645=run | create 2147483646
+the largest count of failures of an index  | 'completions':1,'parallelism':1,'backoffLimitPerIndex':2147483647 | | 0=fail@3+2147483646 | again 597
 a failure of the Job goes before           | 'completions':3,'parallelism':3,'backoffLimit':0,'successPolicy':{'rules':[{'succeededCount':1}]} | | 0=fail 2=ok | ends BackoffLimitExceeded
 """)
     void plansIndexes(String behaviour, String spec, String status, String pods, String expected) {

@@ -3,6 +3,7 @@ package io.trireme.controllers.statefulset;
 import static io.trireme.controllers.statefulset.StatefulSetCase.NOW;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -17,6 +18,7 @@ import io.trireme.controllers.statefulset.PodWork.UpdatePod;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,21 @@ class StatefulSetPlanTest {
     void claimsFollowTheirRetentionPolicy(
             String behaviour, String set, String pods, String claims, String work) {
         assertEquals(work == null ? "" : work, planned(set, pods, claims), behaviour);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "maxUnavailable=100%", "start=2147483647"})
+    void stepOfTheLargestParallelSetIsOneBurst(String more) {
+        var state = StatefulSetCase.state("replicas=2147483647 parallel claims " + more, "", "");
+
+        assertEquals(500, StatefulSetPlan.of(state, NOW).size());
+    }
+
+    @Test
+    void podsBeyondTheBurstAreStillKept() {
+        String work = planned("replicas=2147483647 parallel", "9000:failed", "");
+
+        assertTrue(work.endsWith("create 499 new; delete 9000"), work);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.trireme.scheduler.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 final class SchedulingCycleTest {
     private final SchedulingCycle cycle = new SchedulingCycle(Plugins.filters(), Plugins.scores());
@@ -182,6 +184,33 @@ final class SchedulingCycleTest {
         assertEquals("a", chosen(requiring("gen", "NotIn", "5")));
         assertEquals("b", chosen(requiring("gen", "In", "5")));
         assertInstanceOf(Decision.Refused.class, decide(requiring("gen", "DoesNotExist")));
+    }
+
+    @Test
+    void requestsWhoseSumOverflowsFitNowhere() {
+        nodes.put(node("a", "4", "8Gi").build());
+        Pod pod = pod("p", "1", "7Ei").build();
+        var containers = pod.getSpec().getContainers();
+        pod.getSpec().setContainers(List.of(containers.getFirst(), containers.getFirst()));
+
+        assertTrue(refusal(pod).contains("Insufficient memory"));
+    }
+
+    @Test
+    void nodeIsFullWhileItHoldsHugePodsAndCountedExactlyAfterwards() {
+        nodes.put(node("a", "4", "8Gi").build());
+        nodes.place(PodRequest.of(pod("small", "1", "6Gi").build()), "a");
+        var huge =
+                Stream.of("x", "y")
+                        .map(name -> PodRequest.of(pod(name, "1", "7Ei").build()))
+                        .toList();
+
+        huge.forEach(pod -> nodes.place(pod, "a"));
+        assertTrue(refusal(pod("p", "1", "1Gi").build()).contains("Insufficient memory"));
+
+        huge.forEach(pod -> nodes.release(pod.key()));
+        assertEquals("a", chosen(pod("p", "1", "2Gi").build()));
+        assertTrue(refusal(pod("p", "1", "3Gi").build()).contains("Insufficient memory"));
     }
 
     private static Pod requiring(String key, String operator, String... values) {
