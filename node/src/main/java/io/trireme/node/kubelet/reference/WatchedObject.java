@@ -1,0 +1,174 @@
+package io.trireme.node.kubelet.reference;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.ListOptions;
+import io.trireme.client.ObjectWatch;
+import io.trireme.client.ResourceClient;
+import io.trireme.client.WatchOptions;
+import io.trireme.client.retry.Backoff;
+import io.trireme.node.NodeContext;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * A copy of one object, kept current by a list and a watch that select its name. An informer would
+ * do the same with two threads, could not be stopped alone, and would hide why a read fails.
+ */
+final class WatchedObject implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(WatchedObject.class);
+    private static final Duration FIRST_STATE_WAIT = Duration.ofSeconds(2);
+    private static final Duration WATCH_LIMIT_MIN = Duration.ofMinutes(5);
+    private static final Duration WATCH_HEALTHY_AFTER = Duration.ofSeconds(1);
+
+    private final Reference reference;
+    private final ResourceClient<? extends HasMetadata> client;
+    private final RandomGenerator random;
+    private final Runnable changed;
+    private final String selector;
+    private final Thread thread;
+    private final long openedNanos = System.nanoTime();
+    private final CountDownLatch synced = new CountDownLatch(1);
+
+    // The first pauses are short: the node authorizer may learn of a pod just after the kubelet.
+    private final Backoff backoff = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(10));
+
+    /** Where the next watch starts; empty when a list is needed. Owned by the thread. */
+    private String resourceVersion = "";
+
+    private volatile Optional<HasMetadata> object = Optional.empty();
+    private volatile RuntimeException failure;
+    private volatile boolean readFailed;
+    private volatile ObjectWatch<?> watch;
+    private volatile boolean closed;
+
+    private WatchedObject(Reference reference, NodeContext context, Runnable changed) {
+        this.reference = reference;
+        this.client = context.client().resource(reference.kind());
+        this.random = context.random();
+        this.changed = changed;
+        // The names of image pull secrets are not validated, so they may hold selector syntax.
+        this.selector = "metadata.name=" + reference.name().replaceAll("[\\\\,=]", "\\\\$0");
+        this.thread = Thread.ofVirtual().name("watch " + reference).unstarted(this::run);
+    }
+
+    static WatchedObject open(Reference reference, NodeContext context, Runnable changed) {
+        var watched = new WatchedObject(reference, context, changed);
+        watched.thread.start();
+        return watched;
+    }
+
+    /** Returns the last known state. Only a new watch is waited for; an old one fails at once. */
+    Optional<HasMetadata> find() throws InterruptedException {
+        long left = FIRST_STATE_WAIT.toNanos() - (System.nanoTime() - openedNanos);
+        if (!synced.await(left, TimeUnit.NANOSECONDS)) {
+            readFailed = true;
+            // Checked again: the first state may have come before the flag was visible.
+            if (synced.getCount() > 0) {
+                RuntimeException cause = failure;
+                throw cause instanceof ApiClientException rejected
+                        ? new ApiClientException(rejected.status())
+                        : ApiUnreachableException.withoutEffect(notSynced(cause), cause);
+            }
+        }
+        return object;
+    }
+
+    private String notSynced(RuntimeException cause) {
+        return "failed to sync %s cache: %s"
+                .formatted(
+                        reference.kind().getSimpleName().toLowerCase(Locale.ROOT),
+                        cause == null ? "timed out waiting for the condition" : cause.getMessage());
+    }
+
+    private void run() {
+        try {
+            while (!closed) {
+                long started = System.nanoTime();
+                listAndWatch();
+                if (System.nanoTime() - started > WATCH_HEALTHY_AFTER.toNanos()) {
+                    backoff.reset();
+                }
+                Duration pause = backoff.next();
+                Thread.sleep(pause.plusNanos(random.nextLong(pause.toNanos() / 2)));
+            }
+        } catch (InterruptedException _) {
+            // Only close interrupts this thread.
+        }
+    }
+
+    private void listAndWatch() throws InterruptedException {
+        try {
+            if (resourceVersion.isEmpty()) {
+                var list = client.list(reference.namespace(), new ListOptions("", selector, 0, ""));
+                resourceVersion = list.resourceVersion();
+                update(list.items().stream().findFirst().map(HasMetadata.class::cast));
+            }
+            follow();
+        } catch (RuntimeException e) {
+            if (!(e instanceof ApiUnreachableException)) {
+                resourceVersion = "";
+            }
+            if (failure == null && !closed) {
+                log.atInfo()
+                        .addKeyValue("object", reference)
+                        .addKeyValue("error", e.toString())
+                        .log("watch failed, retrying");
+            }
+            failure = e;
+        }
+    }
+
+    private void follow() throws InterruptedException {
+        Duration limit = WATCH_LIMIT_MIN.plusSeconds(random.nextLong(WATCH_LIMIT_MIN.toSeconds()));
+        var options = new WatchOptions("", selector, resourceVersion, false, limit);
+        try (var events = client.watch(reference.namespace(), options)) {
+            watch = events;
+            failure = null;
+            for (var event = events.next(); event.isPresent(); event = events.next()) {
+                HasMetadata state = event.get().object();
+                resourceVersion = state.getMetadata().getResourceVersion();
+                switch (event.get().kind()) {
+                    case ADDED, MODIFIED -> update(Optional.of(state));
+                    case DELETED -> update(Optional.empty());
+                    case BOOKMARK -> {}
+                }
+            }
+        }
+    }
+
+    private void update(Optional<HasMetadata> state) {
+        state.ifPresent(one -> one.getMetadata().setManagedFields(List.of()));
+        boolean differs = !versionOf(state).equals(versionOf(object));
+        boolean first = synced.getCount() > 0;
+        object = state;
+        synced.countDown();
+        if (differs || (first && readFailed)) {
+            changed.run();
+        }
+    }
+
+    private static Optional<String> versionOf(Optional<HasMetadata> state) {
+        return state.map(one -> one.getMetadata().getResourceVersion());
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+        var open = watch;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

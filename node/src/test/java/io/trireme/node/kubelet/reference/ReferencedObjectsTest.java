@@ -1,0 +1,127 @@
+package io.trireme.node.kubelet.reference;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.DeleteOptions;
+import io.trireme.client.json.StatusReader;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+final class ReferencedObjectsTest {
+    private static final String NAMES_A = "`volumes`:[{`name`:`v`,`configMap`:{`name`:`a`}}]";
+
+    private final FakeNode node = new FakeNode();
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private Optional<String> valueOfA() throws InterruptedException {
+        return node.objects.findConfigMap("ns", "a").map(found -> found.getData().get("k"));
+    }
+
+    private List<String> requests(String part) {
+        return node.server.calls().stream()
+                .map(ApiCall::pathAndQuery)
+                .filter(path -> path.contains(part))
+                .toList();
+    }
+
+    @Test
+    void everyPlaceThatNamesAnObjectIsFound() {
+        Pod pod =
+                FakeNode.pod(
+                        "u",
+                        """
+            `imagePullSecrets`:[{`name`:`pull`},{}],
+            `volumes`:[{`configMap`:{`name`:`c1`}},{`secret`:{`secretName`:`s1`}},
+              {`projected`:{`sources`:[{`configMap`:{`name`:`c2`}},{`secret`:{`name`:`s2`}}]}}],
+            `initContainers`:[{`envFrom`:[{`configMapRef`:{`name`:`c3`}},{`secretRef`:{`name`:`s3`}}]}],
+            `containers`:[{`env`:[{`valueFrom`:{`configMapKeyRef`:{`name`:`c4`}}},{`value`:`x`}]}],
+            `ephemeralContainers`:[{`env`:[{`valueFrom`:{`secretKeyRef`:{`name`:`s4`}}}]}]
+            """);
+
+        assertEquals(
+                "[Secret ns/pull, ConfigMap ns/c1, Secret ns/s1, ConfigMap ns/c2, Secret ns/s2, ConfigMap ns/c3, Secret ns/s3, ConfigMap ns/c4, Secret ns/s4]",
+                Reference.allOf(pod).toString());
+    }
+
+    @Test
+    void podsShareOneWatchByNameAndHearOfEachChange() throws Exception {
+        node.objects.track(FakeNode.pod("u1", NAMES_A));
+        node.objects.track(FakeNode.pod("u1", NAMES_A));
+        node.objects.track(FakeNode.pod("u2", NAMES_A));
+        assertEquals(Optional.empty(), valueOfA());
+
+        node.put(ConfigMap.class, "other", "`data`:{`k`:`0`}");
+        node.put(ConfigMap.class, "a", "`data`:{`k`:`1`}");
+        node.put(ConfigMap.class, "a", "`data`:{`k`:`2`}");
+        await().until(() -> node.changedPods.size() == 4);
+        assertEquals(Optional.of("2"), valueOfA());
+        node.objects.release("u1");
+        node.client.resource(ConfigMap.class).delete("ns", "a", DeleteOptions.DEFAULT);
+
+        await().until(() -> node.changedPods.equals(List.of("u1", "u2", "u1", "u2", "u2")));
+        assertEquals(Optional.empty(), valueOfA());
+        assertEquals(2, requests("configmaps?").size());
+        assertEquals(requests("configmaps?"), requests("fieldSelector=metadata.name%3Da"));
+    }
+
+    @Test
+    void lastReleaseEndsTheWatch() throws Exception {
+        node.objects.track(FakeNode.pod("u1", NAMES_A));
+        await().until(() -> requests("watch=true").size() == 1);
+
+        node.objects.release("u1");
+        node.objects.track(FakeNode.pod("u2", NAMES_A));
+
+        await().until(() -> requests("watch=true").size() == 2);
+        node.put(ConfigMap.class, "a", "`data`:{`k`:`1`}");
+        await().until(() -> node.changedPods.equals(List.of("u2")));
+    }
+
+    @Test
+    void stateOutlastsAnOutageAndCatchesUpAfterCompaction() throws Exception {
+        node.put(ConfigMap.class, "a", "`data`:{`k`:`1`}");
+        node.objects.track(FakeNode.pod("u", NAMES_A));
+        await().until(() -> requests("watch=true").size() == 1);
+        node.becomeUnreachable();
+        await().until(() -> requests("watch=true").size() > 1);
+        assertEquals(Optional.of("1"), valueOfA());
+
+        node.server.add(FakeNode.pod("u", ""));
+        node.server.compact();
+        node.server.clearInterceptors();
+        node.put(ConfigMap.class, "a", "`data`:{`k`:`2`}");
+
+        await().until(() -> valueOfA().equals(Optional.of("2")));
+    }
+
+    @Test
+    void deniedReadIsReportedAndThePodIsWokenWhenItSucceeds() throws Exception {
+        node.server.intercept(
+                _ -> {
+                    throw new ApiClientException(StatusReader.read(403, Map.of(), new byte[0]));
+                });
+        node.objects.track(FakeNode.pod("u", NAMES_A));
+        await().until(() -> requests("configmaps").size() > 1);
+
+        assertEquals(403, assertThrows(ApiClientException.class, this::valueOfA).code());
+
+        node.server.clearInterceptors();
+        await().until(() -> node.changedPods.equals(List.of("u")));
+        assertEquals(Optional.empty(), valueOfA());
+    }
+}
