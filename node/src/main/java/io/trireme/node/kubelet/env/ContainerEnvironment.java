@@ -1,0 +1,173 @@
+package io.trireme.node.kubelet.env;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvFromSource;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarSource;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import io.trireme.api.text.GoText;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.informer.Informer;
+import io.trireme.node.NodeContext;
+import io.trireme.node.kubelet.reference.ReferencedObjects;
+
+import java.time.Duration;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Builds a container's environment from Services, {@code envFrom} and {@code env}. */
+public final class ContainerEnvironment {
+    private static final ObjectKey API_SERVICE = new ObjectKey("default", "kubernetes");
+    private static final Duration SERVICES_WAIT = Duration.ofSeconds(2);
+
+    private final Informer<Service> services;
+    private final ReferencedObjects objects;
+    private final DownwardApi downwardApi;
+
+    public ContainerEnvironment(
+            NodeContext context, ReferencedObjects objects, Map<String, Quantity> nodeAllocatable) {
+        this.services = context.informers().informer(Service.class);
+        this.objects = objects;
+        this.downwardApi = new DownwardApi(nodeAllocatable);
+    }
+
+    /**
+     * Returns the variables. {@code env} overrides {@code envFrom}, which overrides the Service
+     * variables; a value can refer to all that is defined before it.
+     *
+     * @param pod its status holds the pod's and the host's addresses
+     * @throws ContainerConfigException if a source is missing, unreadable or not supported
+     */
+    public Map<String, String> resolve(Pod pod, Container container) throws InterruptedException {
+        String namespace = pod.getMetadata().getNamespace();
+        Map<String, String> variables = serviceVariables(pod);
+        try {
+            for (EnvFromSource source : container.getEnvFrom()) {
+                String prefix = requireNonNullElse(source.getPrefix(), "");
+                entries(namespace, source)
+                        .forEach((key, value) -> variables.put(prefix + key, value));
+            }
+            for (EnvVar variable : container.getEnv()) {
+                String text = requireNonNullElse(variable.getValue(), "");
+                Optional<String> value =
+                        text.isEmpty() && variable.getValueFrom() != null
+                                ? valueFrom(pod, container, variable)
+                                : Optional.of(VariableExpansion.expand(text, variables));
+                value.ifPresent(found -> variables.put(variable.getName(), found));
+            }
+        } catch (ApiClientException | ApiUnreachableException e) {
+            throw new ContainerConfigException(e.getMessage(), e);
+        }
+        return variables;
+    }
+
+    private Map<String, String> serviceVariables(Pod pod) throws InterruptedException {
+        if (!services.hasSynced() && !services.awaitRevision("0", SERVICES_WAIT)) {
+            throw new ContainerConfigException(
+                    "services have not yet been read at least once, cannot construct envvars");
+        }
+        var variables = new LinkedHashMap<String, String>();
+        services.find(API_SERVICE).map(ServiceVariables::of).ifPresent(variables::putAll);
+        if (requireNonNullElse(pod.getSpec().getEnableServiceLinks(), true)) {
+            for (Service service : services.listNamespace(pod.getMetadata().getNamespace())) {
+                variables.putAll(ServiceVariables.of(service));
+            }
+        }
+        return variables;
+    }
+
+    private Map<String, String> entries(String namespace, EnvFromSource source)
+            throws InterruptedException {
+        if (source.getConfigMapRef() != null) {
+            var from = source.getConfigMapRef();
+            return configMap(namespace, from.getName(), from.getOptional());
+        }
+        if (source.getSecretRef() != null) {
+            var from = source.getSecretRef();
+            return secret(namespace, from.getName(), from.getOptional());
+        }
+        throw new ContainerConfigException("envFrom has a source that is not supported yet");
+    }
+
+    /** Returns empty for an optional key that does not exist. */
+    private Optional<String> valueFrom(Pod pod, Container container, EnvVar variable)
+            throws InterruptedException {
+        String namespace = pod.getMetadata().getNamespace();
+        EnvVarSource source = variable.getValueFrom();
+        if (source.getFieldRef() != null) {
+            return Optional.of(DownwardApi.field(pod, source.getFieldRef().getFieldPath()));
+        }
+        if (source.getResourceFieldRef() != null) {
+            var selector = source.getResourceFieldRef();
+            return Optional.of(
+                    requireNonNullElse(selector.getContainerName(), "").isEmpty()
+                            ? downwardApi.resource(pod, container, selector)
+                            : downwardApi.resource(pod, selector));
+        }
+        if (source.getConfigMapKeyRef() != null) {
+            var from = source.getConfigMapKeyRef();
+            var data = configMap(namespace, from.getName(), from.getOptional());
+            String object = "ConfigMap " + namespace + "/" + from.getName();
+            return key(data, from.getKey(), from.getOptional(), object);
+        }
+        if (source.getSecretKeyRef() != null) {
+            var from = source.getSecretKeyRef();
+            var data = secret(namespace, from.getName(), from.getOptional());
+            String object = "Secret " + namespace + "/" + from.getName();
+            return key(data, from.getKey(), from.getOptional(), object);
+        }
+        throw new ContainerConfigException(
+                "environment variable %s: %s is not supported yet"
+                        .formatted(
+                                GoText.quoted(variable.getName()),
+                                source.getFileKeyRef() != null ? "fileKeyRef" : "its source"));
+    }
+
+    private static Optional<String> key(
+            Map<String, String> data, String key, Boolean optional, String object) {
+        if (!data.containsKey(key) && !requireNonNullElse(optional, false)) {
+            throw new ContainerConfigException("couldn't find key " + key + " in " + object);
+        }
+        return Optional.ofNullable(data.get(key));
+    }
+
+    private Map<String, String> configMap(String namespace, String name, Boolean optional)
+            throws InterruptedException {
+        return objects.findConfigMap(namespace, name)
+                .map(ConfigMap::getData)
+                .orElseGet(() -> missing("configmap", name, optional));
+    }
+
+    private Map<String, String> secret(String namespace, String name, Boolean optional)
+            throws InterruptedException {
+        var data =
+                new TreeMap<>(
+                        objects.findSecret(namespace, name)
+                                .map(Secret::getData)
+                                .orElseGet(() -> missing("secret", name, optional)));
+        data.replaceAll(
+                (_, value) ->
+                        new String(
+                                Base64.getDecoder().decode(requireNonNullElse(value, "")), UTF_8));
+        return data;
+    }
+
+    private static Map<String, String> missing(String resource, String name, Boolean optional) {
+        if (!requireNonNullElse(optional, false)) {
+            throw new ContainerConfigException(resource + " \"" + name + "\" not found");
+        }
+        return Map.of();
+    }
+}
