@@ -1,0 +1,139 @@
+package io.trireme.node.kubelet.volume;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.trireme.api.text.GoText;
+import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.env.ContainerConfigException;
+import io.trireme.node.kubelet.env.VariableExpansion;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** Translates a container's {@code volumeMounts} into the runtime's mounts. */
+final class ContainerMounts {
+    private ContainerMounts() {}
+
+    static List<Cri.Mount> of(
+            PodDirectory directory, Pod pod, Container container, Map<String, String> env) {
+        var mounts = new ArrayList<Cri.Mount>();
+        for (int index = 0; index < container.getVolumeMounts().size(); index++) {
+            VolumeMount mount = container.getVolumeMounts().get(index);
+            Volume volume = requireVolume(pod, container, mount);
+            VolumeKind kind = VolumeKind.of(volume);
+            if (kind == VolumeKind.IMAGE) {
+                continue;
+            }
+            String hostPath =
+                    kind == VolumeKind.HOST_PATH
+                            ? HostPaths.absolute(volume.getHostPath())
+                            : directory.path(PodDirectory.volumes(kind), volume.getName());
+            String subPath = subPath(mount, env);
+            if (!subPath.isEmpty()) {
+                hostPath = bindSubPath(directory, container, index, hostPath, subPath);
+            }
+            mounts.add(toCri(mount, hostPath, kind.isProjection()));
+        }
+        return mounts;
+    }
+
+    private static Volume requireVolume(Pod pod, Container container, VolumeMount mount) {
+        return pod.getSpec().getVolumes().stream()
+                .filter(volume -> volume.getName().equals(mount.getName()))
+                .filter(volume -> VolumeKind.of(volume) != VolumeKind.UNSUPPORTED)
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new ContainerConfigException(
+                                        "cannot find volume \"%s\" to mount into container \"%s\""
+                                                .formatted(mount.getName(), container.getName())));
+    }
+
+    /** Returns the expanded and checked subPath; empty if the whole volume is mounted. */
+    static String subPath(VolumeMount mount, Map<String, String> env) {
+        String expression = requireNonNullElse(mount.getSubPathExpr(), "");
+        String subPath =
+                expression.isEmpty()
+                        ? requireNonNullElse(mount.getSubPath(), "")
+                        : expand(expression, env);
+        if (subPath.startsWith("/")) {
+            throw new ContainerConfigException(
+                    "error SubPath `" + subPath + "` must not be an absolute path");
+        }
+        if (FileName.of(subPath).components().contains(FileName.PARENT)) {
+            throw new ContainerConfigException(
+                    "unable to provision SubPath `" + subPath + "`: must not contain '..'");
+        }
+        return subPath;
+    }
+
+    private static String expand(String expression, Map<String, String> env) {
+        var missing = new TreeSet<String>();
+        String expanded =
+                VariableExpansion.expandWith(
+                        expression,
+                        name -> {
+                            if (env.getOrDefault(name, "").isEmpty()) {
+                                missing.add(name);
+                            }
+                            return Optional.ofNullable(env.get(name));
+                        });
+        if (!missing.isEmpty()) {
+            throw new ContainerConfigException("missing value for " + String.join(", ", missing));
+        }
+        return expanded;
+    }
+
+    private static String bindSubPath(
+            PodDirectory directory,
+            Container container,
+            int index,
+            String volumePath,
+            String subPath) {
+        String volume = container.getVolumeMounts().get(index).getName();
+        List<String> mountPoints = PodDirectory.subPaths(volume, container.getName());
+        String name = Integer.toString(index);
+        try (var parent = directory.open(mountPoints)) {
+            SubPath.bind(volumePath, subPath, parent, FileName.of(name));
+            return directory.path(mountPoints, name);
+        } catch (IOException e) {
+            throw new ContainerConfigException(
+                    "failed to prepare subPath for volumeMount \"%s\" of container \"%s\": %s"
+                            .formatted(volume, container.getName(), e.getMessage()),
+                    e);
+        }
+    }
+
+    private static Cri.Mount toCri(VolumeMount mount, String hostPath, boolean alwaysReadOnly) {
+        boolean readOnly = requireNonNullElse(mount.getReadOnly(), false);
+        String recursive = requireNonNullElse(mount.getRecursiveReadOnly(), "Disabled");
+        String mountPath = mount.getMountPath();
+        return Cri.Mount.newBuilder()
+                .setContainerPath(mountPath.startsWith("/") ? mountPath : "/" + mountPath)
+                .setHostPath(hostPath)
+                .setReadonly(readOnly || alwaysReadOnly)
+                .setRecursiveReadOnly(readOnly && !recursive.equals("Disabled"))
+                .setPropagation(
+                        propagation(requireNonNullElse(mount.getMountPropagation(), "None")))
+                .build();
+    }
+
+    private static Cri.MountPropagation propagation(String mode) {
+        return switch (mode) {
+            case "None" -> Cri.MountPropagation.PROPAGATION_PRIVATE;
+            case "HostToContainer" -> Cri.MountPropagation.PROPAGATION_HOST_TO_CONTAINER;
+            case "Bidirectional" -> Cri.MountPropagation.PROPAGATION_BIDIRECTIONAL;
+            default ->
+                    throw new ContainerConfigException(
+                            "invalid MountPropagation mode: " + GoText.quoted(mode));
+        };
+    }
+}

@@ -1,0 +1,99 @@
+package io.trireme.node.kubelet.volume;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** One pod's directory, with its volumes and the bind mounts of its subPaths. */
+final class PodDirectory {
+    private static final int MODE = 0750;
+
+    private final Path podsDirectory;
+    private final String uid;
+
+    PodDirectory(Path podsDirectory, String uid) {
+        this.podsDirectory = podsDirectory;
+        this.uid = FileName.entry(uid).toString();
+    }
+
+    /** Returns the directory that holds a volume of this kind, relative to the pod's. */
+    static List<String> volumes(VolumeKind kind) {
+        return List.of("volumes", kind.directoryName());
+    }
+
+    /** Returns the directory that holds a container's subPath mounts of one volume. */
+    static List<String> subPaths(String volume, String container) {
+        return List.of("volume-subpaths", volume, container);
+    }
+
+    String path(List<String> directory, String name) {
+        return podsDirectory
+                + "/"
+                + uid
+                + "/"
+                + String.join("/", directory)
+                + "/"
+                + FileName.entry(name);
+    }
+
+    /** Opens a directory below the pod's, and creates what is missing. */
+    Descriptor open(List<String> directory) throws IOException {
+        if (!Files.isDirectory(podsDirectory)) {
+            Files.createDirectories(podsDirectory);
+        }
+        Descriptor current = Descriptor.openTrusted(FileName.of(podsDirectory.toString()));
+        for (String name : Stream.concat(Stream.of(uid), directory.stream()).toList()) {
+            try (var parent = current) {
+                current = parent.ensureDirectory(FileName.entry(name), MODE);
+            }
+        }
+        return current;
+    }
+
+    /** Opens a volume on disk. It appears with its final mode and group, or not at all. */
+    Descriptor openOnDisk(VolumeKind kind, String volume, Ownership ownership) throws IOException {
+        FileName name = FileName.entry(volume);
+        try (var parent = open(volumes(kind))) {
+            if (parent.findStatus(name).isEmpty()) {
+                FileName unfinished = FileName.entry("." + volume);
+                try (var created = parent.ensureDirectory(unfinished, MODE)) {
+                    ownership.applyToDirectory(created, 0777);
+                }
+                parent.rename(unfinished, name);
+            }
+            return parent.openDirectory(name);
+        }
+    }
+
+    /**
+     * Opens a volume in memory, and mounts its tmpfs if that is missing, as it is after a reboot.
+     *
+     * @param sizeBytes 0 for the kernel's default
+     */
+    Descriptor openInMemory(VolumeKind kind, String volume, Ownership ownership, long sizeBytes)
+            throws IOException {
+        FileName name = FileName.entry(volume);
+        try (var parent = open(volumes(kind))) {
+            parent.ensureDirectory(name, MODE).close();
+            if (parent.status(name).device() == parent.status().device()) {
+                String options =
+                        "mode="
+                                + Integer.toOctalString(ownership.directoryMode(01777))
+                                + (ownership.hasGroup() ? ",gid=" + ownership.group() : "")
+                                + (sizeBytes > 0 ? ",size=" + sizeBytes : "");
+                Mounts.mountTmpfs(parent, name, options);
+            }
+            return parent.openDirectory(name);
+        }
+    }
+
+    void remove() throws IOException {
+        if (Files.exists(podsDirectory)) {
+            try (var pods = Descriptor.openTrusted(FileName.of(podsDirectory.toString()))) {
+                TreeRemoval.remove(pods, FileName.entry(uid));
+            }
+        }
+    }
+}

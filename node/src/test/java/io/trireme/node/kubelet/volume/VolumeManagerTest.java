@@ -1,0 +1,271 @@
+package io.trireme.node.kubelet.volume;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.EmptyDirVolumeSource;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.env.ContainerConfigException;
+import io.trireme.node.kubelet.reference.FakeNode;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The behaviour that needs no mount; {@link MountScenarios} has the rest. */
+final class VolumeManagerTest {
+    private static final String CONFIG = "`volumes`:[{`name`:`v`,`configMap`:{`name`:`c`%s}}]";
+
+    @TempDir Path root;
+    private final FakeNode node = new FakeNode();
+    private VolumeManager volumes;
+    private Path config;
+
+    @BeforeEach
+    void open() {
+        volumes =
+                new VolumeManager(
+                        root.resolve("pods"), node.context, node.objects, FakeNode.ALLOCATABLE);
+        config = root.resolve("pods/u/volumes/kubernetes.io~configmap/v");
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    static String mode(Path file) throws IOException {
+        return Integer.toOctalString((int) Files.getAttribute(file, "unix:mode") & 07777);
+    }
+
+    private static List<String> names(Path directory) throws IOException {
+        try (var entries = Files.list(directory)) {
+            return entries.map(
+                            entry ->
+                                    entry.getFileName()
+                                            .toString()
+                                            .replaceAll("\\.\\.\\d.*", "..VERSION"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Test
+    void updateSwapsAllKeysAtOnceAndNoChangeWritesNothing() throws Exception {
+        Pod pod = FakeNode.pod("u", CONFIG.formatted(""));
+        node.put(ConfigMap.class, "c", "`data`:{`a`:`1`,`gone`:`2`},`binaryData`:{`bin`:`/wA=`}");
+        assertEquals(Optional.empty(), volumes.setUp(pod));
+        Path first = Files.readSymbolicLink(config.resolve("..data"));
+        assertArrayEquals(new byte[] {-1, 0}, Files.readAllBytes(config.resolve("bin")));
+        volumes.setUp(pod);
+        assertEquals(first, Files.readSymbolicLink(config.resolve("..data")));
+
+        node.put(ConfigMap.class, "c", "`data`:{`a`:`ä`,`new`:``}");
+        volumes.setUp(pod);
+
+        assertNotEquals(first, Files.readSymbolicLink(config.resolve("..data")));
+        assertEquals(List.of("..VERSION", "..data", "a", "new"), names(config));
+        assertEquals(Path.of("..data/a"), Files.readSymbolicLink(config.resolve("a")));
+        assertEquals("ä", Files.readString(config.resolve("a")));
+        assertEquals("644", mode(config.resolve("a")));
+    }
+
+    @Test
+    void itemsChoosePathsAndModesAndOptionalKeysMayBeMissing() throws Exception {
+        Pod pod =
+                FakeNode.pod(
+                        "u",
+                        CONFIG.formatted(
+                                """
+            ,`optional`:true,`defaultMode`:256,`items`:[{`key`:`a`,`path`:`./x//y`},
+            {`key`:`a`,`path`:`z`,`mode`:511},{`key`:`none`,`path`:`none`}]
+            """));
+        volumes.setUp(pod);
+        assertEquals(List.of("..VERSION", "..data"), names(config));
+
+        node.put(ConfigMap.class, "c", "`data`:{`a`:`1`,`b`:`2`}");
+        volumes.setUp(pod);
+
+        assertEquals(List.of("..VERSION", "..data", "x", "z"), names(config));
+        assertEquals("400", mode(config.resolve("x/y")));
+        assertEquals("777", mode(config.resolve("z")));
+    }
+
+    @Test
+    void interruptedUpdateIsCompletedAndContentsSurviveAnOutage() throws Exception {
+        Pod pod = FakeNode.pod("u", CONFIG.formatted(",`optional`:true"));
+        node.put(ConfigMap.class, "c", "`data`:{`a`:`1`}");
+        volumes.setUp(pod);
+        Files.delete(config.resolve("a"));
+        Files.createDirectories(config.resolve("..1999/half"));
+        Files.createSymbolicLink(config.resolve("..data_tmp"), Path.of("..1999"));
+        node.becomeUnreachable();
+        open();
+
+        assertEquals(Optional.of(Duration.ofSeconds(10)), volumes.setUp(pod));
+        volumes.setUp(pod);
+
+        assertEquals(List.of("..VERSION", "..data", "a"), names(config));
+        assertEquals("1", Files.readString(config.resolve("a")));
+        assertEquals(
+                List.of(
+                        "Warning FailedMount: MountVolume.SetUp failed for volume \"v\" : connection refused"),
+                node.events);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '~',
+            textBlock =
+                    """
+        `configMap`:{`name`:`y`} | configmap "y" not found
+        `configMap`:{`name`:`c`,`items`:[{`key`:`x`,`path`:`x`}]} | configmap references non-existent config key: x
+        `configMap`:{`name`:`c`,`items`:[{`key`:`a`,`path`:`a/../../x`}]} | invalid path: must not contain '..': a/../../x
+        `configMap`:{`name`:`c`,`items`:[{`key`:`a`,`path`:`./..data`}]} | invalid path: must not start with '..': ./..data
+        `nfs`:{`path`:`/`} | volume type nfs is not supported yet
+        `emptyDir`:{`medium`:`HugePages`} | storage medium "HugePages" is not supported yet
+        `hostPath`:{`path`:`/dev/null`,`type`:`Directory`} | hostPath type check failed: /dev/null is not a directory
+        `hostPath`:{`path`:`/dev/null`,`type`:`FileOrCreate`} | hostPath type check failed: /dev/null is not a file
+        `hostPath`:{`path`:`/dev/null`,`type`:`Socket`} | hostPath type check failed: /dev/null is not a socket file
+        `hostPath`:{`path`:`/dev/null`,`type`:`BlockDevice`} | hostPath type check failed: /dev/null is not a block device
+        """)
+    void failureHasTheKubeletsTextAndOtherVolumesAreSetUp(String source, String problem)
+            throws Exception {
+        node.put(ConfigMap.class, "c", "`data`:{`a`:`1`}");
+        Pod pod =
+                FakeNode.pod(
+                        "u", "`volumes`:[{`name`:`x`," + source + "},{`name`:`e`,`emptyDir`:{}}]");
+
+        var failure = assertThrows(VolumeException.class, () -> volumes.setUp(pod));
+
+        assertEquals(
+                "MountVolume.SetUp failed for volume \"x\" : " + problem, failure.getMessage());
+        assertEquals("777", mode(root.resolve("pods/u/volumes/kubernetes.io~empty-dir/e")));
+    }
+
+    @Test
+    void hostPathsAreCreatedAndMountOptionsPassedOn() throws Exception {
+        Pod pod =
+                FakeNode.pod(
+                        "u",
+                        """
+            `volumes`:[{`name`:`d`,`hostPath`:{`path`:`ROOT/a/b`,`type`:`DirectoryOrCreate`}},
+              {`name`:`f`,`hostPath`:{`path`:`ROOT/a/f`,`type`:`FileOrCreate`}},
+              {`name`:`n`,`hostPath`:{`path`:`/dev/null`,`type`:`CharDevice`}},
+              {`name`:`i`,`image`:{`reference`:`x`}},{`name`:`v`,`configMap`:{`name`:`c`,`optional`:true}}],
+            `containers`:[{`name`:`c`,`volumeMounts`:[{`name`:`i`,`mountPath`:`/i`},{`name`:`v`,`mountPath`:`v`},
+              {`name`:`d`,`mountPath`:`/d`,`mountPropagation`:`Bidirectional`},
+              {`name`:`f`,`mountPath`:`/f`,`readOnly`:true,`recursiveReadOnly`:`Enabled`}]}]
+            """
+                                .replace("ROOT", root.toString()));
+
+        volumes.setUp(pod);
+
+        assertEquals("755", mode(root.resolve("a/b")));
+        assertEquals("644", mode(root.resolve("a/f")));
+        assertEquals(
+                List.of(
+                        mount("/v", config).setReadonly(true).build(),
+                        mount("/d", root.resolve("a/b"))
+                                .setPropagation(Cri.MountPropagation.PROPAGATION_BIDIRECTIONAL)
+                                .build(),
+                        mount("/f", root.resolve("a/f"))
+                                .setReadonly(true)
+                                .setRecursiveReadOnly(true)
+                                .build()),
+                volumes.mounts(pod, pod.getSpec().getContainers().getFirst(), Map.of()));
+    }
+
+    private static Cri.Mount.Builder mount(String containerPath, Path hostPath) {
+        return Cri.Mount.newBuilder()
+                .setContainerPath(containerPath)
+                .setHostPath(hostPath.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '~',
+            textBlock =
+                    """
+        $(UP)/x | unable to provision SubPath `../x`: must not contain '..'
+        $(ABS) | error SubPath `/tmp` must not be an absolute path
+        $(NONE)/$(EMPTY) | missing value for EMPTY, NONE
+        """)
+    void expandedSubPathIsValidated(String expression, String message) {
+        var mount = new VolumeMount();
+        mount.setSubPathExpr(expression);
+        var env = Map.of("UP", "..", "ABS", "/tmp", "EMPTY", "");
+
+        assertEquals(
+                message,
+                assertThrows(
+                                ContainerConfigException.class,
+                                () -> ContainerMounts.subPath(mount, env))
+                        .getMessage());
+    }
+
+    @Test
+    void memoryVolumeIsNoLargerThanThePodOrTheNode() {
+        var unlimited = new EmptyDirVolumeSource();
+        Pod limited =
+                FakeNode.pod(
+                        "u",
+                        """
+            `initContainers`:[{`restartPolicy`:`Always`,`resources`:{`limits`:{`memory`:`1k`}}}],
+            `containers`:[{`resources`:{`limits`:{`memory`:`2k`}}}]
+            """);
+
+        assertEquals(3000, MemoryVolumeSize.bytes(limited, unlimited, FakeNode.ALLOCATABLE));
+        assertEquals(
+                1 << 30,
+                MemoryVolumeSize.bytes(
+                        FakeNode.pod("u", "`containers`:[{}]"), unlimited, FakeNode.ALLOCATABLE));
+    }
+
+    @Test
+    void tearDownRemovesAnyDepthAndAnyNameButFollowsNoSymlink() throws Exception {
+        volumes.setUp(FakeNode.pod("u", "`volumes`:[{`name`:`e`,`emptyDir`:{}}]"));
+        Path kept =
+                Files.writeString(Files.createDirectory(root.resolve("host")).resolve("kept"), "x");
+        Descriptor current = Descriptor.openTrusted(FileName.of(root + "/pods/u/volumes"));
+        for (int i = 0; i < 1100; i++) {
+            try (var wide = current.ensureDirectory(FileName.of("wide" + i), 0700)) {
+                wide.createLink(FileName.of("link"), FileName.of(kept.getParent().toString()));
+            }
+        }
+        for (int i = 0; i < 3000; i++) {
+            try (var parent = current) {
+                current = parent.ensureDirectory(FileName.of(new byte[] {-1, '\n', ' '}), 0700);
+            }
+        }
+        current.close();
+        assertEquals(Set.of("u"), volumes.podsOnDisk());
+
+        volumes.tearDown("u");
+        volumes.tearDown("u");
+
+        assertEquals(Set.of(), volumes.podsOnDisk());
+        assertTrue(Files.exists(kept));
+        assertThrows(VolumeException.class, () -> volumes.tearDown("../host"));
+    }
+}
