@@ -1,5 +1,7 @@
 package io.trireme.serving.http;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -13,15 +15,19 @@ import io.trireme.api.pem.Pem;
 import io.trireme.apiserver.http.HttpServerConfig.TlsFiles;
 import io.trireme.apiserver.http.ServerStartException;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -38,7 +44,9 @@ final class ServerTls {
         var provider = OpenSsl.isAvailable() ? SslProvider.OPENSSL_REFCNT : SslProvider.JDK;
         try {
             var builder =
-                    SslContextBuilder.forServer(files.certificate().toFile(), files.key().toFile())
+                    SslContextBuilder.forServer(
+                                    new ByteArrayInputStream(chain(files)),
+                                    new ByteArrayInputStream(Files.readAllBytes(files.key())))
                             .sslProvider(provider)
                             .protocols("TLSv1.3", "TLSv1.2")
                             .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
@@ -57,7 +65,7 @@ final class ServerTls {
                         .trustManager(new AcceptingTrust(authorities));
             }
             return builder.build();
-        } catch (SSLException | IllegalArgumentException e) {
+        } catch (IOException | CertificateException | IllegalArgumentException e) {
             throw new ServerStartException(
                     "cannot use the serving certificate "
                             + files.certificate()
@@ -66,6 +74,34 @@ final class ServerTls {
                             + ": "
                             + e.getMessage(),
                     e);
+        }
+    }
+
+    /**
+     * The serving chain as PEM, followed by the client CA if that has signed it. A joining node
+     * finds the cluster CA there and compares it with its pinned hash.
+     */
+    private static byte[] chain(TlsFiles files) throws IOException, CertificateException {
+        var chain = new ArrayList<>(Pem.certificates(Files.readAllBytes(files.certificate())));
+        files.clientCa().map(ServerTls::certificates).orElse(List.of()).stream()
+                .filter(ca -> !chain.contains(ca) && isSignedBy(chain.getLast(), ca))
+                .findFirst()
+                .ifPresent(chain::add);
+        var pem = new StringBuilder();
+        for (var certificate : chain) {
+            pem.append("-----BEGIN CERTIFICATE-----\n")
+                    .append(Base64.getMimeEncoder().encodeToString(certificate.getEncoded()))
+                    .append("\n-----END CERTIFICATE-----\n");
+        }
+        return pem.toString().getBytes(US_ASCII);
+    }
+
+    private static boolean isSignedBy(X509Certificate certificate, X509Certificate ca) {
+        try {
+            certificate.verify(ca.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException _) {
+            return false;
         }
     }
 
