@@ -1,6 +1,7 @@
 package io.trireme.apiserver.registry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.apiserver.registry.TestRegistry.Answer;
@@ -111,10 +112,23 @@ final class ServiceAllocationTest {
         }
         assertEquals(created, addresses.size());
         assertEquals(withPort, ports.size());
-        assertTrue(created == 61 || withPort == 40, created + " " + withPort);
+        // Of 62 addresses, one is the API's and one the cluster DNS's.
+        assertTrue(created == 60 || withPort == 40, created + " " + withPort);
         addresses.add("10.0.0.1");
         servers.getLast().catchUp();
         assertEquals(addresses, new TreeSet<>(names(servers.getLast(), ADDRESSES)));
+    }
+
+    @Test
+    void clusterDnsAddressIsAllocatedOnlyOnRequest() throws Exception {
+        var server = open("10.0.0.0/28");
+        for (int i = 0; i < 12; i++) {
+            var created = create(server, "s" + i, "");
+            assertEquals(201, created.status());
+            assertNotEquals("10.0.0.10", created.text("/spec/clusterIP"));
+        }
+        assertEquals(422, create(server, "full", "").status());
+        assertEquals(201, create(server, "kube-dns", ",\"clusterIP\":\"10.0.0.10\"").status());
     }
 
     @Test

@@ -21,11 +21,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 final class BootstrapPolicyTest {
-    /** Ours: no Node authorizer, no account per controller, pages for operators, kubelets. */
+    /** Ours: no Node authorizer, no account per controller, pages for operators, node agents. */
     private static final Set<String> OWN =
             Set.of(
                     "clusterrolebindings  trireme:kubelet-client",
                     "clusterrolebindings  trireme:nodes",
+                    "clusterrolebindings  trireme:node-agent",
+                    "clusterrolebindings  trireme:node-bootstrap",
+                    "clusterrolebindings  trireme:node-bootstrap-approval",
+                    "clusterrolebindings  trireme:node-rotation-approval",
+                    "clusterroles  trireme:node-agent",
                     "clusterrolebindings  trireme:controllers",
                     "clusterroles  trireme:controllers",
                     "clusterroles  trireme:operator");

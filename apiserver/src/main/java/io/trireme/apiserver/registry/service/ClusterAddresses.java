@@ -2,6 +2,7 @@ package io.trireme.apiserver.registry.service;
 
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.names.IpAddress;
+import io.trireme.api.names.NodeAgentNames;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.status.FieldError;
 import io.trireme.apiserver.registry.object.Attached;
@@ -126,6 +127,12 @@ final class ClusterAddresses {
 
     private String choose(
             ObjectNode service, String family, List<String> own, List<Compare> conditions) {
+        // Node agents serve DNS there without a Service. A Service can still ask for the address.
+        var clusterDns =
+                NodeAgentNames.findClusterDns(ranges.configured().getFirst().range())
+                        .map(IpAddress::canonical)
+                        .stream()
+                        .toList();
         for (var range : ranges.ready()) {
             if (!range.family().equals(family)) {
                 continue;
@@ -134,7 +141,10 @@ final class ClusterAddresses {
                     claims.choose(
                             new Claims.Choice(range.count(), range.band()),
                             range::address,
-                            address -> own.contains(address) || published.isCached(address));
+                            address ->
+                                    own.contains(address)
+                                            || clusterDns.contains(address)
+                                            || published.isCached(address));
             if (number.isPresent()) {
                 range.condition().ifPresent(conditions::add);
                 return range.address(number.get());
