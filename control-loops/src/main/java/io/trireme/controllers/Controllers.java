@@ -144,7 +144,13 @@ final class Controllers {
                                             p.metrics())),
                     new Entry(
                             ApprovalLoop.NAME,
-                            p -> ApprovalLoop.of(requests(p), p.workers(), p.metrics())),
+                            p ->
+                                    ApprovalLoop.of(
+                                            requests(p),
+                                            p.caches().services(),
+                                            p.keys().certificates(),
+                                            p.workers(),
+                                            p.metrics())),
                     new Entry(
                             SigningLoop.NAME,
                             config -> config.cluster().keys().certificates().isPresent(),

@@ -3,7 +3,12 @@ package io.trireme.api.pem;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.names.IpAddress;
+import io.trireme.api.names.Names;
+
 import java.io.IOException;
+import java.math.BigInteger;
+import java.net.URI;
 import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -73,7 +78,7 @@ public final class CertificateRequest {
     private final Optional<byte[]> signatureParameters;
     private final byte[] signature;
     private final List<Attribute> subject;
-    private final Set<AlternativeName> alternativeNames;
+    private final List<DerReader.Element> alternativeNames;
 
     private record Attribute(String id, String value) {}
 
@@ -88,9 +93,7 @@ public final class CertificateRequest {
         key = keyInfo.whole();
         keyAlgorithm = id(keyInfo.inside().next(DerReader.SEQUENCE).inside());
         alternativeNames =
-                fields.hasMore()
-                        ? alternativeNames(fields.next(DerReader.CONTEXT_0))
-                        : EnumSet.noneOf(AlternativeName.class);
+                fields.hasMore() ? alternativeNames(fields.next(DerReader.CONTEXT_0)) : List.of();
         var algorithm = parts.next(DerReader.SEQUENCE).inside();
         signatureAlgorithm = id(algorithm);
         signatureParameters =
@@ -140,8 +143,8 @@ public final class CertificateRequest {
         return List.copyOf(attributes);
     }
 
-    private static Set<AlternativeName> alternativeNames(DerReader.Element requested) {
-        var names = EnumSet.noneOf(AlternativeName.class);
+    private static List<DerReader.Element> alternativeNames(DerReader.Element requested) {
+        var names = new ArrayList<DerReader.Element>();
         for (var attributes = requested.inside(); attributes.hasMore(); ) {
             var attribute = attributes.next(DerReader.SEQUENCE).inside();
             if (!id(attribute).equals(EXTENSIONS)) {
@@ -152,7 +155,7 @@ public final class CertificateRequest {
             while (extensions.hasMore()) {
                 var extension = extensions.next(DerReader.SEQUENCE).inside();
                 if (id(extension).equals(ALTERNATIVE_NAMES)) {
-                    names.addAll(kinds(extension));
+                    names.addAll(generalNames(extension));
                 }
             }
         }
@@ -162,16 +165,16 @@ public final class CertificateRequest {
     /**
      * @param extension after its id
      */
-    private static Set<AlternativeName> kinds(DerReader extension) {
+    private static List<DerReader.Element> generalNames(DerReader extension) {
         var value = extension.next();
         if (value.tag() == DerReader.BOOLEAN) { // Whether it is critical.
             value = extension.next();
         }
-        var kinds = EnumSet.noneOf(AlternativeName.class);
+        var all = new ArrayList<DerReader.Element>();
         for (var names = value.inside().next(DerReader.SEQUENCE).inside(); names.hasMore(); ) {
-            AlternativeName.find(names.next().tag()).ifPresent(kinds::add);
+            all.add(names.next());
         }
-        return kinds;
+        return all;
     }
 
     /** The organizations of the subject: the groups that its certificate would bring. */
@@ -192,7 +195,46 @@ public final class CertificateRequest {
 
     /** Which kinds of other names of the subject it asks for. */
     public Set<AlternativeName> alternativeNames() {
-        return Collections.unmodifiableSet(alternativeNames);
+        var kinds = EnumSet.noneOf(AlternativeName.class);
+        alternativeNames.forEach(name -> AlternativeName.find(name.tag()).ifPresent(kinds::add));
+        return Collections.unmodifiableSet(kinds);
+    }
+
+    /**
+     * The requested DNS names and IP addresses, the latter in canonical form. Empty if any
+     * requested name is something else, so that a caller who checks the list has checked them all.
+     */
+    public Optional<List<String>> findHosts() {
+        var hosts = new ArrayList<String>();
+        for (var name : alternativeNames) {
+            Optional<String> host =
+                    AlternativeName.find(name.tag()).flatMap(kind -> host(kind, name.bytes()));
+            if (host.isEmpty()) {
+                return Optional.empty();
+            }
+            hosts.add(host.get());
+        }
+        return Optional.of(List.copyOf(hosts));
+    }
+
+    private static Optional<String> host(AlternativeName kind, byte[] value) {
+        return switch (kind) {
+            case DNS ->
+                    Optional.of(new String(value, UTF_8))
+                            .filter(name -> Names.dns1123Subdomain(name).isEmpty())
+                            .filter(name -> IpAddress.find(name).isEmpty());
+            case IP ->
+                    value.length == 4 || value.length == 16
+                            ? Optional.of(
+                                            new IpAddress(
+                                                    new BigInteger(1, value),
+                                                    value.length * 8,
+                                                    false))
+                                    .filter(address -> !address.isMapped())
+                                    .map(IpAddress::canonical)
+                            : Optional.empty();
+            case EMAIL, URI -> Optional.empty();
+        };
     }
 
     /**

@@ -2,6 +2,7 @@ package io.trireme.controllers.certificates;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
@@ -15,6 +16,7 @@ import io.trireme.controllers.loop.QueueLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Approves what kubelets ask for, if they may. */
 public final class ApprovalLoop {
@@ -24,18 +26,34 @@ public final class ApprovalLoop {
     private final LeaderTerm term;
     private final ResourceClient<CertificateSigningRequest> requests;
 
-    private ApprovalLoop(Informer<CertificateSigningRequest> cache, LeaderTerm term) {
+    private final ServingApproval serving;
+
+    private ApprovalLoop(
+            Informer<CertificateSigningRequest> cache, ServingApproval serving, LeaderTerm term) {
+        this.serving = serving;
         this.cache = cache;
         this.term = term;
         this.requests = term.client().resource(CertificateSigningRequest.class);
     }
 
-    /** The controller, watching from now on. */
+    /**
+     * The controller, watching from now on.
+     *
+     * @param signer knows the API servers' names, which no node may get
+     */
     public static ControlLoop of(
-            Informer<CertificateSigningRequest> cache, int workers, MetricRegistry metrics) {
+            Informer<CertificateSigningRequest> cache,
+            Informer<Service> services,
+            Optional<CertificateSigner> signer,
+            int workers,
+            MetricRegistry metrics) {
+        var serving =
+                new ServingApproval(
+                        services, signer.map(CertificateSigner::apiServerHosts).orElse(Set.of()));
         WorkQueue<ObjectKey> queue = QueueLoop.queue(NAME, metrics);
         cache.addHandler(Handlers.each(request -> queue.add(ObjectKey.of(request))));
-        return QueueLoop.of(NAME, workers, queue, term -> new ApprovalLoop(cache, term)::reconcile);
+        return QueueLoop.of(
+                NAME, workers, queue, term -> new ApprovalLoop(cache, serving, term)::reconcile);
     }
 
     private Optional<Duration> reconcile(ObjectKey key) throws InterruptedException {
@@ -44,6 +62,9 @@ public final class ApprovalLoop {
             return Optional.empty();
         }
         CertificateSigningRequest request = cached.get();
+        if (ServingApprovalPlan.applies(request)) {
+            return serving.reconcile(request, term);
+        }
         List<ApprovalPlan> plans = ApprovalPlan.of(request);
         for (ApprovalPlan plan : plans) {
             if (AccessReview.allows(term.client(), request.getSpec(), plan.subresource())) {

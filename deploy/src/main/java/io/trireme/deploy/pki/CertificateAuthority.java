@@ -189,8 +189,7 @@ public final class CertificateAuthority {
                 .equals(nameOf(subject));
     }
 
-    private static Set<String> addressesOf(X509Certificate issued)
-            throws CertificateParsingException {
+    static Set<String> addressesOf(X509Certificate issued) throws CertificateParsingException {
         var names = issued.getSubjectAlternativeNames();
         return names == null
                 ? Set.of()

@@ -2,6 +2,7 @@ package io.trireme.deploy.pki;
 
 import io.trireme.controllers.certificates.CertificateSigner;
 import io.trireme.controllers.certificates.CertificateTerms;
+import io.trireme.deploy.config.ConfigException;
 
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.x500.AttributeTypeAndValue;
@@ -24,12 +25,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateParsingException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Signs requests for certificates with the key of the authority for clients and API servers. Of a
@@ -59,7 +62,10 @@ public final class RequestSigner implements CertificateSigner {
 
     private final CertificateAuthority authority;
 
-    private RequestSigner(CertificateAuthority authority) {
+    private final Set<String> apiServerHosts;
+
+    private RequestSigner(CertificateAuthority authority, Set<String> apiServerHosts) {
+        this.apiServerHosts = Set.copyOf(apiServerHosts);
         this.authority = authority;
     }
 
@@ -69,8 +75,28 @@ public final class RequestSigner implements CertificateSigner {
         return Files.exists(key)
                 ? Optional.of(
                         new RequestSigner(
-                                CertificateAuthority.open(folder.resolve("ca.crt"), key, now)))
+                                CertificateAuthority.open(folder.resolve("ca.crt"), key, now),
+                                readApiServerHosts(folder)))
                 : Optional.empty();
+    }
+
+    private static Set<String> readApiServerHosts(Path folder) throws IOException {
+        var hosts = new TreeSet<String>();
+        try (var files = Files.newDirectoryStream(folder, "*-apiserver.crt")) {
+            for (Path file : files) {
+                try {
+                    hosts.addAll(CertificateAuthority.addressesOf(PemFiles.readCertificate(file)));
+                } catch (CertificateParsingException e) {
+                    throw new ConfigException(file + " holds unreadable names", e);
+                }
+            }
+        }
+        return hosts;
+    }
+
+    @Override
+    public Set<String> apiServerHosts() {
+        return apiServerHosts;
     }
 
     @Override
