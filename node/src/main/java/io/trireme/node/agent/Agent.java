@@ -1,0 +1,146 @@
+package io.trireme.node.agent;
+
+import com.codahale.metrics.MetricRegistry;
+
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.trireme.client.ApiClient;
+import io.trireme.client.events.ApiEventRecorder;
+import io.trireme.client.informer.SharedInformers;
+import io.trireme.client.retry.RestartingThread;
+import io.trireme.node.NodeContext;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * One node's agent, wired by hand. {@link #close} stops the parts in reverse order and leaves
+ * containers, routes and Service rules in place.
+ */
+public final class Agent implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Agent.class);
+
+    /** One for CRI, probes and DNS would let a busy exec stream delay all of them. */
+    private static final int EVENT_LOOPS = 2;
+
+    private final AgentConfig config;
+    private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+    private DataDirectory directory;
+    private ClusterConnection cluster;
+    private NodeContext node;
+
+    private Agent(AgentConfig config) {
+        this.config = config;
+    }
+
+    /**
+     * Joins the cluster if the node has not yet, and starts the enabled parts.
+     *
+     * @param random safe for all threads
+     * @throws AgentConfigException if the configuration, the token or the data directory is wrong
+     * @throws IOException if the join times out, or a file or port cannot be used
+     */
+    public static Agent open(AgentConfig config, InstantSource clock, RandomGenerator random)
+            throws IOException, InterruptedException {
+        var agent = new Agent(config);
+        try {
+            agent.connect(clock, random);
+            agent.startParts();
+            return agent;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            agent.close();
+            throw e;
+        }
+    }
+
+    /** The node's API client and the other services that the parts share. */
+    public NodeContext context() {
+        return node;
+    }
+
+    private void connect(InstantSource clock, RandomGenerator random)
+            throws IOException, InterruptedException {
+        directory = add(DataDirectory.open(config.dataDirectory()));
+        cluster = add(ClusterConnection.open(config, directory, clock, random));
+        ApiClient client = cluster.client();
+        var metrics = new MetricRegistry();
+        var eventLoops =
+                new MultiThreadIoEventLoopGroup(
+                        EVENT_LOOPS,
+                        new DefaultThreadFactory("agent-io", true),
+                        NioIoHandler.newFactory());
+        add(() -> eventLoops.shutdownGracefully(0, 2, TimeUnit.SECONDS).await());
+        var events =
+                add(ApiEventRecorder.open(client, "kubelet", config.nodeName(), clock, metrics));
+        var informers = add(new SharedInformers(client, random, metrics));
+        informers.start();
+        cluster.servers().follow(informers);
+        node =
+                new NodeContext(
+                        config.nodeName(),
+                        config.nodeAddress(),
+                        client,
+                        informers,
+                        events,
+                        eventLoops,
+                        clock,
+                        random,
+                        metrics);
+    }
+
+    private void startParts() throws IOException, InterruptedException {
+        InetAddress clusterDns = clusterDns();
+        log.atInfo()
+                .addKeyValue("node", config.nodeName())
+                .addKeyValue("address", config.nodeAddress().getHostAddress())
+                .addKeyValue("clusterDns", clusterDns.getHostAddress())
+                .addKeyValue("disabled", new TreeSet<>(config.disabled()))
+                .log("agent started");
+    }
+
+    private InetAddress clusterDns() throws IOException, InterruptedException {
+        if (config.dns().address().isPresent()) {
+            return config.dns().address().get();
+        }
+        var address = new ClusterDnsAddress(node.client(), directory);
+        Optional<InetAddress> stored = address.findStored();
+        if (stored.isEmpty()) {
+            return address.fetchAndStore(Deadline.after(config.join().timeout()));
+        }
+        var recheck =
+                RestartingThread.start("cluster-dns-address", () -> address.recheck(stored.get()));
+        add(() -> Threads.stop(recheck));
+        return stored.get();
+    }
+
+    private <T extends AutoCloseable> T add(T part) {
+        parts.push(part);
+        return part;
+    }
+
+    @Override
+    public void close() {
+        while (!parts.isEmpty()) {
+            AutoCloseable part = parts.pop();
+            try {
+                part.close();
+            } catch (Exception e) {
+                log.atError()
+                        .addKeyValue("part", part.getClass().getSimpleName())
+                        .setCause(e)
+                        .log("cannot close a part of the agent");
+            }
+        }
+    }
+}

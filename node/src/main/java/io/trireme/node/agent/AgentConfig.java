@@ -1,0 +1,105 @@
+package io.trireme.node.agent;
+
+import io.fabric8.kubernetes.api.model.Taint;
+import io.trireme.api.names.Names;
+
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * The configuration of one agent.
+ *
+ * @param dataDirectory holds the node's credentials and its pods' volumes
+ * @param nodeAddress the node's InternalIP
+ */
+public record AgentConfig(
+        JoinConfig join,
+        Path dataDirectory,
+        String nodeName,
+        InetAddress nodeAddress,
+        KubeletSettings kubelet,
+        Path cniConfigDirectory,
+        DnsSettings dns,
+        Set<Part> disabled) {
+
+    /** A part of the agent that can be switched off. */
+    public enum Part {
+        KUBELET,
+        NETWORK,
+        PROXY,
+        DNS
+    }
+
+    /**
+     * @param runtimeSocket the container runtime's CRI socket
+     * @param port of the kubelet's server
+     */
+    public record KubeletSettings(
+            Path runtimeSocket,
+            Path podLogsDirectory,
+            Map<String, String> nodeLabels,
+            List<Taint> taints,
+            int maxPods,
+            int port) {
+        public KubeletSettings {
+            nodeLabels = Collections.unmodifiableSortedMap(new TreeMap<>(nodeLabels));
+            taints = List.copyOf(taints);
+            nodeLabels.forEach(
+                    (key, value) -> {
+                        require("node label key", key, Names::qualifiedName);
+                        require("node label value", value, Names::labelValue);
+                    });
+            for (Taint taint : taints) {
+                require("taint key", taint.getKey(), Names::qualifiedName);
+                require("taint value", Objects.toString(taint.getValue(), ""), Names::labelValue);
+            }
+            if (maxPods < 1) {
+                throw new AgentConfigException("max-pods is " + maxPods + ", but must be positive");
+            }
+            if (port < 1 || port > 65535) {
+                throw new AgentConfigException("port is " + port + ", but must be 1 to 65535");
+            }
+        }
+    }
+
+    /**
+     * @param address of the cluster DNS; empty for the tenth address of the Service range
+     * @param resolvConf the node's resolver configuration; empty for none
+     */
+    public record DnsSettings(
+            Optional<InetAddress> address, String domain, Optional<Path> resolvConf) {
+        public DnsSettings {
+            require("cluster domain", domain, Names::dns1123Subdomain);
+        }
+    }
+
+    /**
+     * @throws AgentConfigException if a value is invalid
+     */
+    public AgentConfig {
+        require("node name", nodeName, Names::dns1123Subdomain);
+        // The container runtime resolves the paths of volumes from another working directory.
+        dataDirectory = dataDirectory.toAbsolutePath().normalize();
+        disabled = Set.copyOf(disabled);
+    }
+
+    public boolean runs(Part part) {
+        return !disabled.contains(part);
+    }
+
+    private static void require(String what, String value, Function<String, List<String>> check) {
+        List<String> faults = check.apply(value);
+        if (!faults.isEmpty()) {
+            throw new AgentConfigException(
+                    what + " \"" + value + "\" is invalid: " + String.join("; ", faults));
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.trireme.node.agent;
+
+import io.trireme.client.ApiClientException;
+import io.trireme.client.retry.Backoff;
+import io.trireme.client.retry.RestartingThread;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** A loop that keeps one certificate current. It stores a new one before it puts it to use. */
+final class CertificateRotation implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(CertificateRotation.class);
+
+    /**
+     * The longest sleep, since the wall clock can jump. It is also the least time between two
+     * rotations, so a clock that is far ahead does not flood the servers with requests.
+     */
+    private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
+
+    /** The source of new certificates. */
+    @FunctionalInterface
+    interface Issuer {
+        Credential issue(Optional<Credential> current) throws IOException, InterruptedException;
+    }
+
+    private final NodeCertificate certificate;
+    private final DataDirectory directory;
+    private final InstantSource clock;
+    private final RandomGenerator random;
+    private Optional<RestartingThread> thread = Optional.empty();
+
+    CertificateRotation(
+            NodeCertificate certificate,
+            DataDirectory directory,
+            InstantSource clock,
+            RandomGenerator random) {
+        this.certificate = certificate;
+        this.directory = directory;
+        this.clock = clock;
+        this.random = random;
+    }
+
+    /**
+     * @param initial empty if the first certificate is still to be requested
+     * @param user receives each new certificate
+     */
+    void start(Optional<Credential> initial, Issuer issuer, Consumer<Credential> user) {
+        thread =
+                Optional.of(
+                        RestartingThread.start(
+                                certificate.purpose() + "-certificate",
+                                () -> run(initial, issuer, user)));
+    }
+
+    private void run(Optional<Credential> initial, Issuer issuer, Consumer<Credential> user)
+            throws InterruptedException {
+        Optional<Credential> current = initial;
+        while (true) {
+            Instant due = current.map(one -> one.rotationTime(random)).orElse(Instant.MIN);
+            while (clock.instant().isBefore(due)) {
+                Thread.sleep(CHECK_INTERVAL);
+            }
+            Credential next = renew(current, issuer);
+            current = Optional.of(next);
+            user.accept(next);
+            log.atInfo()
+                    .addKeyValue("certificate", certificate.purpose())
+                    .addKeyValue("notAfter", next.notAfter())
+                    .log("new certificate in use");
+            Thread.sleep(CHECK_INTERVAL);
+        }
+    }
+
+    private Credential renew(Optional<Credential> current, Issuer issuer)
+            throws InterruptedException {
+        var backoff = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(5));
+        while (true) {
+            try {
+                Credential next = issuer.issue(current);
+                directory.write(certificate.fileName(), next.pem());
+                return next;
+            } catch (IOException | ApiClientException | AgentConfigException e) {
+                log.atWarn()
+                        .addKeyValue("certificate", certificate.purpose())
+                        .addKeyValue("reason", e.getMessage())
+                        .log("cannot get a new certificate, retrying");
+                Thread.sleep(backoff.next());
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.ifPresent(Threads::stop);
+    }
+}

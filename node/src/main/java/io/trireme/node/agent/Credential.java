@@ -1,0 +1,62 @@
+package io.trireme.node.agent;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.trireme.api.pem.Pem;
+
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** A certificate chain and its private key. One file holds both, so they are replaced together. */
+record Credential(List<X509Certificate> chain, PrivateKey key) {
+    private static final double ROTATION_MIN = 0.7;
+    private static final double ROTATION_MAX = 0.9;
+
+    /**
+     * @throws IllegalArgumentException if the certificate or the key is missing or unreadable
+     */
+    static Credential parse(byte[] pem) {
+        return new Credential(Pem.certificates(pem), Pem.privateKey(pem));
+    }
+
+    X509Certificate certificate() {
+        return chain.getFirst();
+    }
+
+    Instant notAfter() {
+        return certificate().getNotAfter().toInstant();
+    }
+
+    boolean isExpired(Instant now) {
+        return !now.isBefore(notAfter());
+    }
+
+    /** A random time at 70 to 90 % of the lifetime, so that nodes do not all rotate at once. */
+    Instant rotationTime(RandomGenerator random) {
+        Instant notBefore = certificate().getNotBefore().toInstant();
+        long lifetimeMillis = Duration.between(notBefore, notAfter()).toMillis();
+        return notBefore.plusMillis(
+                (long) (lifetimeMillis * random.nextDouble(ROTATION_MIN, ROTATION_MAX)));
+    }
+
+    byte[] certificatePem() {
+        return PemText.certificates(chain).getBytes(US_ASCII);
+    }
+
+    byte[] keyPem() {
+        return PemText.block("PRIVATE KEY", key.getEncoded()).getBytes(US_ASCII);
+    }
+
+    byte[] pem() {
+        return Der.concat(certificatePem(), keyPem());
+    }
+
+    @Override
+    public String toString() {
+        return certificate().getSubjectX500Principal() + " until " + notAfter();
+    }
+}
