@@ -1,5 +1,6 @@
 package io.trireme.deploy;
 
+import io.trireme.deploy.command.AgentCommand;
 import io.trireme.deploy.command.BalancerCommand;
 import io.trireme.deploy.command.DownCommand;
 import io.trireme.deploy.command.HollowNodesCommand;
@@ -8,6 +9,7 @@ import io.trireme.deploy.command.PkiCommand;
 import io.trireme.deploy.command.ServerCommand;
 import io.trireme.deploy.command.StatusCommand;
 import io.trireme.deploy.command.StoreCommand;
+import io.trireme.deploy.command.TokenCommand;
 import io.trireme.deploy.command.UpCommand;
 import io.trireme.deploy.config.ConfigException;
 
@@ -32,6 +34,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
             StoreCommand.class,
             PkiCommand.class,
             ServerCommand.class,
+            AgentCommand.class,
+            TokenCommand.class,
             HollowNodesCommand.class,
             BalancerCommand.class,
             CommandLine.HelpCommand.class
@@ -59,7 +63,8 @@ public final class Trireme implements Runnable {
         // Before anything of gRPC, which logs by java.util.logging.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
-        System.exit(commandLine().execute(args));
+        boolean agent = args.length > 0 && args[0].equals("agent");
+        System.exit((agent ? agentCommandLine() : commandLine()).execute(args));
     }
 
     /** Without a command: what there is. */
@@ -69,8 +74,18 @@ public final class Trireme implements Runnable {
     }
 
     static CommandLine commandLine() {
-        return new CommandLine(new Trireme())
-                .setParameterExceptionHandler((exception, _) -> wrongUse(exception))
+        return reportingErrors(new CommandLine(new Trireme()));
+    }
+
+    /** The agent runs without the servers' libraries, so it must not load the other commands. */
+    private static CommandLine agentCommandLine() {
+        return reportingErrors(
+                new CommandLine(CommandSpec.create().name("trireme"))
+                        .addSubcommand(new AgentCommand()));
+    }
+
+    private static CommandLine reportingErrors(CommandLine root) {
+        return root.setParameterExceptionHandler((exception, _) -> wrongUse(exception))
                 .setExecutionExceptionHandler(
                         (exception, commandLine, _) -> {
                             String why = Sentence.of(exception);

@@ -1,0 +1,60 @@
+package io.trireme.deploy.command;
+
+import com.sun.security.auth.module.UnixSystem;
+
+import io.trireme.client.ApiClientException;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.node.agent.Agent;
+import io.trireme.node.agent.AgentConfig;
+import io.trireme.node.agent.AgentConfigException;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/** Runs a node's agent in the foreground. */
+@Command(
+        name = "agent",
+        description = {
+            "Runs a node: kubelet, pod network, service proxy and cluster DNS.",
+            "The first start joins the cluster with a token and the CA's hash; `trireme token"
+                    + " create` prints both. Later starts need neither. Needs root and containerd."
+        },
+        footer = {
+            "",
+            "Exit codes: 1, the join timed out or a file or port is in use; 2, wrong usage; 78, the"
+                    + " configuration, token or hash is wrong; 143, stopped."
+        },
+        sortOptions = false,
+        abbreviateSynopsis = true,
+        mixinStandardHelpOptions = true)
+public final class AgentCommand implements Callable<Integer> {
+    @Mixin private AgentOptions options;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        try {
+            AgentConfig config = options.config();
+            requireRoot(config, new UnixSystem().getUid());
+            Foreground.run(Agent.open(config, InstantSource.system(), new SecureRandom()));
+            return 0;
+        } catch (AgentConfigException e) {
+            throw new ConfigException(e.getMessage(), e);
+        } catch (ApiClientException e) {
+            throw new IOException("the API server rejected the agent: " + e.getMessage(), e);
+        }
+    }
+
+    static void requireRoot(AgentConfig config, long uid) {
+        if (uid != 0 && Stream.of(AgentConfig.Part.values()).anyMatch(config::runs)) {
+            throw new ConfigException(
+                    "the agent needs root: it starts containers, mounts volumes and changes routes"
+                            + " and nftables");
+        }
+    }
+}

@@ -1,0 +1,285 @@
+package io.trireme.deploy.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fabric8.kubernetes.api.model.Taint;
+import io.trireme.api.names.IpAddress;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.DefaultRoute;
+import io.trireme.node.agent.AgentConfig;
+import io.trireme.node.agent.AgentConfigException;
+import io.trireme.node.agent.BootstrapToken;
+import io.trireme.node.agent.CaHash;
+import io.trireme.node.agent.JoinConfig;
+
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.StandardProtocolFamily;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The options of {@code trireme agent}, and their translation into its configuration. */
+final class AgentOptions {
+    private static final String DEFAULT = " (default: ${DEFAULT-VALUE})";
+    private static final Pattern TAINT =
+            Pattern.compile("([^=:]+)(?:=([^=:]*))?:(NoSchedule|PreferNoSchedule|NoExecute)");
+
+    @Option(
+            names = "--server",
+            required = true,
+            split = ",",
+            paramLabel = "URL",
+            description =
+                    "API servers or a load balancer, https://HOST:PORT; the agent discovers the other servers")
+    private List<URI> servers = List.of();
+
+    @Option(
+            names = "--token",
+            paramLabel = "ID.SECRET",
+            description = "the bootstrap token; other users can see it in the process list")
+    private String token;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "a file with the token; read only when the node has no valid certificate")
+    private Path tokenFile;
+
+    @Option(
+            names = "--ca-hash",
+            paramLabel = "sha256:HEX",
+            description = "the hash of the cluster CA's public key, in kubeadm's format")
+    private String caHash;
+
+    @Option(
+            names = "--data-dir",
+            required = true,
+            paramLabel = "DIR",
+            description = "for the node's keys and certificates and its pods' volumes")
+    private Path dataDirectory;
+
+    @Option(
+            names = "--join-timeout",
+            paramLabel = "SECONDS",
+            description = "how long to keep trying to join" + DEFAULT)
+    private int joinTimeoutSeconds = 300;
+
+    @Option(names = "--node-name", paramLabel = "NAME", description = "default: the host name")
+    private String nodeName;
+
+    @Option(
+            names = "--node-ip",
+            paramLabel = "IP",
+            description = "the node's InternalIP (default: that of the default route's interface)")
+    private String nodeIp;
+
+    @Option(
+            names = "--node-labels",
+            split = ",",
+            paramLabel = "KEY=VALUE",
+            description = "labels to register the Node with")
+    private Map<String, String> nodeLabels = Map.of();
+
+    @Option(
+            names = "--register-with-taints",
+            split = ",",
+            paramLabel = "TAINT",
+            description = "taints to register the Node with, each KEY[=VALUE]:EFFECT")
+    private List<String> taints = List.of();
+
+    @Option(names = "--max-pods", paramLabel = "N", description = "pod capacity" + DEFAULT)
+    private int maxPods = 110;
+
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "the kubelet's HTTPS port, for logs and exec" + DEFAULT)
+    private int port = 10250;
+
+    @Option(
+            names = "--container-runtime-endpoint",
+            paramLabel = "URL",
+            description = "the CRI socket" + DEFAULT)
+    private String runtimeEndpoint = "unix:///run/containerd/containerd.sock";
+
+    @Option(
+            names = "--cni-conf-dir",
+            paramLabel = "DIR",
+            description = "where the runtime reads its CNI configuration" + DEFAULT)
+    private Path cniConfigDirectory = Path.of("/etc/cni/net.d");
+
+    @Option(
+            names = "--pod-logs-dir",
+            paramLabel = "DIR",
+            description = "for container logs" + DEFAULT)
+    private Path podLogsDirectory = Path.of("/var/log/pods");
+
+    @Option(
+            names = "--cluster-dns",
+            paramLabel = "IP",
+            description = "the pods' name server (default: the tenth address of the Service range)")
+    private String clusterDns;
+
+    @Option(
+            names = "--cluster-domain",
+            paramLabel = "DOMAIN",
+            description = "the cluster's DNS domain" + DEFAULT)
+    private String clusterDomain = "cluster.local";
+
+    @Option(
+            names = "--resolv-conf",
+            paramLabel = "FILE",
+            description =
+                    "names the upstream name servers; \"\" for none (default: /etc/resolv.conf)")
+    private String resolvConf;
+
+    @Option(
+            names = "--disable",
+            split = ",",
+            paramLabel = "PART",
+            description = "parts not to run: kubelet, network, proxy, dns")
+    private List<String> disabled = List.of();
+
+    /**
+     * @throws ConfigException or AgentConfigException if a value is invalid
+     */
+    AgentConfig config() throws IOException {
+        return new AgentConfig(
+                new JoinConfig(
+                        servers,
+                        Optional.ofNullable(caHash).map(CaHash::parse),
+                        tokenSource(),
+                        Duration.ofSeconds(joinTimeoutSeconds)),
+                dataDirectory,
+                nodeName == null ? hostName() : nodeName,
+                nodeAddress(),
+                new AgentConfig.KubeletSettings(
+                        runtimeSocket(),
+                        podLogsDirectory.toAbsolutePath(),
+                        nodeLabels,
+                        taints.stream().map(AgentOptions::taint).toList(),
+                        maxPods,
+                        port),
+                cniConfigDirectory.toAbsolutePath(),
+                new AgentConfig.DnsSettings(
+                        Optional.ofNullable(clusterDns).map(text -> address("--cluster-dns", text)),
+                        clusterDomain,
+                        resolvConf()),
+                disabled.stream().map(AgentOptions::part).collect(Collectors.toSet()));
+    }
+
+    private JoinConfig.TokenSource tokenSource() {
+        if (token != null && tokenFile != null) {
+            throw new ConfigException("pass --token or --token-file, not both");
+        }
+        if (tokenFile == null) {
+            var parsed = Optional.ofNullable(token).map(BootstrapToken::parse);
+            return () -> parsed;
+        }
+        return () -> {
+            try {
+                return Optional.of(
+                        BootstrapToken.parse(new String(Files.readAllBytes(tokenFile), UTF_8)));
+            } catch (NoSuchFileException e) {
+                throw new AgentConfigException(
+                        "the node has no valid certificate, and the token file "
+                                + tokenFile
+                                + " does not exist",
+                        e);
+            }
+        };
+    }
+
+    private static String hostName() throws IOException {
+        return Files.readString(Path.of("/proc/sys/kernel/hostname"))
+                .strip()
+                .toLowerCase(Locale.ROOT);
+    }
+
+    private InetAddress nodeAddress() throws IOException {
+        if (nodeIp == null) {
+            return DefaultRoute.address(StandardProtocolFamily.INET)
+                    .or(() -> DefaultRoute.address(StandardProtocolFamily.INET6))
+                    // Parsing the text drops the interface that Java attaches to IPv6 addresses.
+                    .map(found -> InetAddress.ofLiteral(found.getHostAddress().split("%", 2)[0]))
+                    .orElseThrow(
+                            () ->
+                                    new IOException(
+                                            "this machine has no default route; set --node-ip"));
+        }
+        InetAddress address = address("--node-ip", nodeIp);
+        if (!address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null) {
+            // No ConfigException: early in a boot the address may still come.
+            throw new IOException("--node-ip " + nodeIp + " is not an address of this machine");
+        }
+        return address;
+    }
+
+    private static InetAddress address(String option, String text) {
+        return IpAddress.findStrict(text)
+                .filter(address -> !address.isUnspecified())
+                .map(address -> InetAddress.ofLiteral(address.canonical()))
+                .orElseThrow(() -> invalid(option, text, "the IP address of one host"));
+    }
+
+    private Path runtimeSocket() {
+        String path = runtimeEndpoint.replaceFirst("^unix://", "");
+        if (!path.startsWith("/")) {
+            throw invalid("--container-runtime-endpoint", runtimeEndpoint, "unix:///PATH");
+        }
+        return Path.of(path);
+    }
+
+    private Optional<Path> resolvConf() {
+        if (resolvConf == null) {
+            return Optional.of(Path.of("/etc/resolv.conf")).filter(Files::exists);
+        }
+        if (resolvConf.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!Files.isReadable(Path.of(resolvConf))) {
+            throw invalid("--resolv-conf", resolvConf, "a readable file");
+        }
+        return Optional.of(Path.of(resolvConf).toAbsolutePath());
+    }
+
+    private static Taint taint(String text) {
+        Matcher parts = TAINT.matcher(text);
+        if (!parts.matches()) {
+            throw invalid(
+                    "--register-with-taints",
+                    text,
+                    "KEY[=VALUE]:EFFECT, with NoSchedule, PreferNoSchedule or NoExecute");
+        }
+        var taint = new Taint();
+        taint.setKey(parts.group(1));
+        taint.setValue(parts.group(2));
+        taint.setEffect(parts.group(3));
+        return taint;
+    }
+
+    private static AgentConfig.Part part(String name) {
+        return Stream.of(AgentConfig.Part.values())
+                .filter(part -> part.name().equalsIgnoreCase(name))
+                .findFirst()
+                .orElseThrow(() -> invalid("--disable", name, "kubelet, network, proxy or dns"));
+    }
+
+    private static ConfigException invalid(String option, String value, String expected) {
+        return new ConfigException(option + " has \"" + value + "\", but must be " + expected);
+    }
+}

@@ -1,0 +1,367 @@
+package io.trireme.deploy;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDR;
+import io.trireme.api.pem.Pem;
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClient;
+import io.trireme.client.ListOptions;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.PatchType;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.informer.Informer;
+import io.trireme.client.json.ObjectCodec;
+import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.cluster.JoinTokens;
+import io.trireme.deploy.embedded.EmbeddedControlPlane;
+import io.trireme.node.agent.Agent;
+import io.trireme.node.agent.AgentConfig;
+import io.trireme.node.agent.AgentConfigException;
+import io.trireme.node.agent.BootstrapToken;
+import io.trireme.node.agent.CaHash;
+import io.trireme.node.agent.JoinConfig;
+import io.trireme.node.agent.JoinConfig.TokenSource;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLSocket;
+
+/** Agents join a real control plane. None of them runs a part that changes the machine. */
+final class AgentIT {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final TokenSource NO_TOKEN = Optional::empty;
+
+    private static EmbeddedControlPlane cluster;
+    private static HttpTransport transport;
+    private static ApiClient admin;
+    private static CaHash caHash;
+    private static BootstrapToken token;
+
+    @TempDir Path data;
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = EmbeddedControlPlane.open();
+        var tls = TlsContexts.mutual(cluster.ca(), cluster.certificate(), cluster.key());
+        transport = new HttpTransport(HttpTransportConfig.of(List.of(cluster.address()), tls));
+        admin = new ApiClient(transport);
+        caHash = JoinTokens.caHash(cluster.ca());
+        token = JoinTokens.create(admin, Optional.empty());
+    }
+
+    @AfterAll
+    static void stop() {
+        transport.close();
+        cluster.close();
+    }
+
+    private AgentConfig config(String name, TokenSource source, URI... servers) {
+        return new AgentConfig(
+                new JoinConfig(List.of(servers), Optional.of(caHash), source, LIMIT),
+                data,
+                name,
+                InetAddress.ofLiteral("127.0.0.2"),
+                new AgentConfig.KubeletSettings(
+                        data.resolve("no.sock"),
+                        data.resolve("logs"),
+                        Map.of(),
+                        List.of(),
+                        110,
+                        10250),
+                data.resolve("cni"),
+                new AgentConfig.DnsSettings(Optional.empty(), "cluster.local", Optional.empty()),
+                EnumSet.allOf(AgentConfig.Part.class));
+    }
+
+    private static Agent open(AgentConfig config, int daysAhead) throws Exception {
+        var clock = InstantSource.offset(InstantSource.system(), Duration.ofDays(daysAhead));
+        return Agent.open(config, clock, new SecureRandom());
+    }
+
+    private Agent join(String name) throws Exception {
+        return open(config(name, () -> Optional.of(token), cluster.address()), 0);
+    }
+
+    private String[] command(String server, String tokenText, String hash) {
+        return new String[] {
+            "agent",
+            "--server=" + server,
+            "--token=" + tokenText,
+            "--ca-hash=" + hash,
+            "--data-dir=" + data,
+            "--node-name=rejected",
+            "--node-ip=127.0.0.2",
+            "--disable=kubelet,network,proxy,dns"
+        };
+    }
+
+    private static JsonNode whoAmI(Agent agent) throws InterruptedException {
+        var call =
+                new ApiCall(
+                        "POST",
+                        "/apis/authentication.k8s.io/v1/selfsubjectreviews",
+                        new TreeMap<>(Map.of("content-type", "application/json")),
+                        "{}".getBytes(UTF_8));
+        return ObjectCodec.read(agent.context().client().call(call).body(), JsonNode.class)
+                .at("/status/userInfo");
+    }
+
+    private X509Certificate storedCertificate() throws IOException {
+        return Pem.certificates(Files.readAllBytes(data.resolve("agent/kubelet-client.pem")))
+                .getFirst();
+    }
+
+    /** A listener with an API server's certificate, which only completes handshakes. */
+    private static SSLServerSocket handshakeOnlyServer() throws IOException {
+        Path pki = cluster.ca().getParent();
+        var tls =
+                TlsContexts.mutual(
+                        cluster.ca(),
+                        pki.resolve("server-1-apiserver.crt"),
+                        pki.resolve("server-1-apiserver.key"));
+        var listener =
+                (SSLServerSocket)
+                        tls.getServerSocketFactory()
+                                .createServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        listener.setNeedClientAuth(true);
+        listener.setSoTimeout((int) LIMIT.toMillis());
+        return listener;
+    }
+
+    private static Certificate nextClientCertificate(SSLServerSocket listener) throws IOException {
+        try (var socket = (SSLSocket) listener.accept()) {
+            return socket.getSession().getPeerCertificates()[0];
+        }
+    }
+
+    private static void assertWatchDelivers(Informer<ConfigMap> informer, String name)
+            throws InterruptedException {
+        var map = new ConfigMapBuilder().withNewMetadata().withNamespace("default").withName(name);
+        admin.resource(ConfigMap.class).create(map.endMetadata().build());
+        await().atMost(LIMIT)
+                .until(() -> informer.find(new ObjectKey("default", name)).isPresent());
+    }
+
+    private static Informer<ConfigMap> syncedInformer(Agent agent) {
+        var informer = agent.context().informers().informer(ConfigMap.class);
+        await().atMost(LIMIT).until(informer::hasSynced);
+        return informer;
+    }
+
+    @Test
+    void joinGivesTheNodesIdentityAndPrivateFiles() throws Exception {
+        try (var agent = join("joined")) {
+            assertEquals("system:node:joined", whoAmI(agent).path("username").asString());
+            for (var type :
+                    List.of(Service.class, EndpointSlice.class, Node.class, ServiceCIDR.class)) {
+                agent.context().client().resource(type).list("", ListOptions.ALL);
+            }
+            assertEquals("10.0.0.10\n", Files.readString(data.resolve("agent/cluster-dns")));
+            assertEquals(
+                    PosixFilePermissions.fromString("rw-------"),
+                    Files.getPosixFilePermissions(data.resolve("agent/kubelet-client.pem")));
+            var second = assertThrows(IOException.class, () -> join("joined"));
+            assertEquals("another agent is using the data directory " + data, second.getMessage());
+        }
+    }
+
+    @Test
+    void restartNeedsNeitherTokenNorControlPlane() throws Exception {
+        join("restarted").close();
+        try (var gone = new TcpForwarder(cluster.address())) {
+            gone.silence();
+            open(config("restarted", NO_TOKEN, gone.address()), 0).close();
+        }
+        try (var agent = open(config("restarted", NO_TOKEN, cluster.address()), 0)) {
+            assertEquals("system:node:restarted", whoAmI(agent).path("username").asString());
+        }
+        var renamed =
+                assertThrows(
+                        AgentConfigException.class,
+                        () -> open(config("other", NO_TOKEN, cluster.address()), 0));
+        assertTrue(renamed.getMessage().contains("not to node other"), renamed::getMessage);
+    }
+
+    @Test
+    void wrongHashIsRejectedAndNothingIsStored() {
+        String wrong = "sha256:" + "0".repeat(64);
+        new CommandRun()
+                .assertSaid(
+                        78,
+                        "does not match; the token was not sent: "
+                                + cluster.address()
+                                + ": its CA has the hash "
+                                + caHash,
+                        command(cluster.address().toString(), token.text(), wrong));
+        assertFalse(Files.exists(data.resolve("agent/ca.crt")));
+    }
+
+    @Test
+    void expiredTokenIsRejected() throws Exception {
+        var expired = JoinTokens.create(admin, Optional.of(Instant.EPOCH));
+        new CommandRun()
+                .assertSaid(
+                        78,
+                        "bootstrap token " + expired.id() + " has expired",
+                        command(cluster.address().toString(), expired.text(), caHash.toString()));
+    }
+
+    @Test
+    void tokenOfAnotherGroupMayNotJoin() throws Exception {
+        var other = JoinTokens.create(admin, Optional.empty());
+        admin.resource(Secret.class)
+                .patch(
+                        new ObjectKey("kube-system", "bootstrap-token-" + other.id()),
+                        PatchType.MERGE,
+                        Map.of(
+                                "stringData",
+                                Map.of("auth-extra-groups", "system:bootstrappers:other")));
+        await().atMost(LIMIT)
+                .until(
+                        () ->
+                                admin.resource(Secret.class)
+                                        .findCached("kube-system", "bootstrap-token-" + other.id())
+                                        .filter(
+                                                secret ->
+                                                        new String(
+                                                                        Base64.getDecoder()
+                                                                                .decode(
+                                                                                        secret.getData()
+                                                                                                .get(
+                                                                                                        "auth-extra-groups")),
+                                                                        UTF_8)
+                                                                .endsWith("other"))
+                                        .isPresent());
+        new CommandRun()
+                .assertSaid(
+                        78,
+                        "must be in the group system:bootstrappers:trireme:nodes",
+                        command(cluster.address().toString(), other.text(), caHash.toString()));
+    }
+
+    @Test
+    void unreachableServerIsNamedAtTheTimeout() throws Exception {
+        var gone = new TcpForwarder(cluster.address());
+        gone.kill();
+        var arguments =
+                Stream.concat(
+                        Stream.of(
+                                command(
+                                        gone.address().toString(),
+                                        token.text(),
+                                        caHash.toString())),
+                        Stream.of("--join-timeout=1"));
+        new CommandRun()
+                .assertSaid(
+                        1,
+                        "cannot reach an API server: " + gone.address() + ": Connection refused",
+                        arguments.toArray(String[]::new));
+    }
+
+    @Test
+    void runningAgentRotatesItsCertificateWithoutAToken() throws Exception {
+        join("rotated").close();
+        var first = storedCertificate();
+        try (var server = new TcpForwarder(cluster.address());
+                var standby = handshakeOnlyServer()) {
+            // A stored endpoint is used only when the configured server fails.
+            Files.writeString(
+                    data.resolve("agent/api-servers"),
+                    "https://127.0.0.1:" + standby.getLocalPort());
+            try (var agent = open(config("rotated", NO_TOKEN, server.address()), 340)) {
+                var informer = agent.context().informers().informer(ConfigMap.class);
+                await().atMost(LIMIT).until(() -> !storedCertificate().equals(first));
+                assertWatchDelivers(informer, "after-rotation");
+                server.kill();
+                await().atMost(LIMIT)
+                        .ignoreException(SSLPeerUnverifiedException.class)
+                        .until(() -> nextClientCertificate(standby).equals(storedCertificate()));
+            }
+        }
+    }
+
+    @Test
+    void expiredCertificateIsReplacedWithTheToken() throws Exception {
+        join("expired").close();
+        var first = storedCertificate();
+        var failure =
+                assertThrows(
+                        AgentConfigException.class,
+                        () -> open(config("expired", NO_TOKEN, cluster.address()), 400));
+        assertTrue(failure.getMessage().contains("certificate expired at"), failure::getMessage);
+        try (var agent =
+                open(config("expired", () -> Optional.of(token), cluster.address()), 400)) {
+            assertEquals("system:node:expired", whoAmI(agent).path("username").asString());
+            assertNotEquals(first, storedCertificate());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"killed", "silent"})
+    void callsAndWatchesMoveFromALostServer(String fault) throws Exception {
+        join(fault).close();
+        try (var one = new TcpForwarder(cluster.address());
+                var two = new TcpForwarder(cluster.address());
+                var agent = open(config(fault, NO_TOKEN, one.address(), two.address()), 0)) {
+            var informer = syncedInformer(agent);
+            await().atMost(LIMIT).until(() -> one.hasConnections() != two.hasConnections());
+            var used = one.hasConnections() ? one : two;
+            if (fault.equals("killed")) {
+                used.kill();
+            } else {
+                used.silence();
+            }
+            assertTrue(
+                    agent.context()
+                            .client()
+                            .resource(Service.class)
+                            .find("default", "kubernetes")
+                            .isPresent());
+            assertWatchDelivers(informer, "after-" + fault);
+        }
+    }
+}

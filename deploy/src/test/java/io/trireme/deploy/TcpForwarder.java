@@ -1,0 +1,78 @@
+package io.trireme.deploy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** A second address for a server, which a test can kill or silence as if it were a machine. */
+final class TcpForwarder implements AutoCloseable {
+    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
+    private final URI target;
+    private volatile boolean silent;
+
+    TcpForwarder(URI target) throws IOException {
+        this.target = target;
+        Thread.ofVirtual().name("forwarder").start(this::accept);
+    }
+
+    URI address() {
+        return URI.create("https://127.0.0.1:" + listener.getLocalPort());
+    }
+
+    boolean hasConnections() {
+        return sockets.stream().anyMatch(socket -> !socket.isClosed());
+    }
+
+    /** Keeps the connections open and drops all bytes. */
+    void silence() {
+        silent = true;
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket client = listener.accept();
+                var server = new Socket(target.getHost(), target.getPort());
+                sockets.addAll(List.of(client, server));
+                Thread.ofVirtual().start(() -> copy(client, server));
+                Thread.ofVirtual().start(() -> copy(server, client));
+            }
+        } catch (IOException _) {
+            // Closed.
+        }
+    }
+
+    private void copy(Socket from, Socket to) {
+        try (from;
+                to) {
+            to.setTcpNoDelay(true);
+            byte[] buffer = new byte[16384];
+            for (int count; (count = from.getInputStream().read(buffer)) >= 0; ) {
+                if (!silent) {
+                    to.getOutputStream().write(buffer, 0, count);
+                }
+            }
+        } catch (IOException _) {
+            // One end closed, and now both are.
+        }
+    }
+
+    /** Closes the port and all connections. */
+    void kill() throws IOException {
+        listener.close();
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        kill();
+    }
+}
