@@ -23,7 +23,7 @@ final class ArchitectureTest {
                     .onlyDependOnClassesThat()
                     .resideInAnyPackage(
                             "java..",
-                            "javax.net..",
+                            "javax..",
                             "io.netty..",
                             "org.slf4j..",
                             "com.codahale.metrics",

@@ -4,6 +4,7 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
+import io.trireme.serving.ClientCertificates;
 
 import java.time.InstantSource;
 import java.util.ArrayList;

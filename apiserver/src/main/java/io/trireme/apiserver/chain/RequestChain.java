@@ -10,6 +10,7 @@ import io.trireme.apiserver.http.StatusReplies;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
+import io.trireme.serving.ClientCertificates;
 import io.trireme.serving.http.RequestHandler;
 
 import java.io.IOException;

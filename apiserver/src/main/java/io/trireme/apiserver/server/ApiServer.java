@@ -9,7 +9,6 @@ import io.trireme.apiserver.FromCatalog;
 import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.chain.BearerTokens;
-import io.trireme.apiserver.chain.ClientCertificates;
 import io.trireme.apiserver.chain.RequestChain;
 import io.trireme.apiserver.chain.TokenFile;
 import io.trireme.apiserver.http.ServerStartException;
@@ -19,6 +18,7 @@ import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.apiserver.routes.AccessReviews;
 import io.trireme.apiserver.routes.Router;
 import io.trireme.apiserver.tokens.BootstrapTokens;
+import io.trireme.serving.ClientCertificates;
 import io.trireme.serving.http.HttpServer;
 
 import java.io.IOException;

@@ -12,7 +12,6 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.chain.BearerTokens;
-import io.trireme.apiserver.chain.ClientCertificates;
 import io.trireme.apiserver.chain.RequestChain;
 import io.trireme.apiserver.chain.RequestLimits;
 import io.trireme.apiserver.chain.TokenFile;
@@ -26,6 +25,7 @@ import io.trireme.apiserver.server.BootstrapRoles;
 import io.trireme.apiserver.tokens.BootstrapTokens;
 import io.trireme.apiserver.tokens.TokenIssuer;
 import io.trireme.apiserver.tokens.TokenKeys;
+import io.trireme.serving.ClientCertificates;
 import io.trireme.store.Store;
 import io.trireme.store.memory.InMemoryStore;
 

@@ -1,4 +1,4 @@
-package io.trireme.apiserver.chain;
+package io.trireme.serving;
 
 import io.trireme.apiserver.User;
 
@@ -57,7 +57,7 @@ public final class ClientCertificates {
     }
 
     /** The user, or empty if the certificate proves nothing. */
-    Optional<User> find(X509Certificate certificate, Instant now) {
+    public Optional<User> find(X509Certificate certificate, Instant now) {
         try {
             certificate.checkValidity(Date.from(now));
         } catch (CertificateException _) {
