@@ -104,7 +104,7 @@ public record HttpServerConfig(InetSocketAddress address, TlsFiles tls, Limits l
             private int connectionsMax;
             private final int streamsMax;
             private final int headerBytesMax;
-            private final int bodyBytesMax;
+            private int bodyBytesMax;
             private final long bodyBytesTotalMax;
             private Duration handshakeMax;
             private Duration idleMax;
@@ -129,6 +129,11 @@ public record HttpServerConfig(InetSocketAddress address, TlsFiles tls, Limits l
 
             public Builder connectionsMax(int connectionsMax) {
                 this.connectionsMax = connectionsMax;
+                return this;
+            }
+
+            public Builder bodyBytesMax(int bodyBytesMax) {
+                this.bodyBytesMax = bodyBytesMax;
                 return this;
             }
 

@@ -5,11 +5,11 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -19,7 +19,6 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -32,6 +31,7 @@ import org.slf4j.LoggerFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -50,9 +50,15 @@ public final class HttpServer implements AutoCloseable {
 
     private static final Duration REFUSALS_TOLD_EVERY = Duration.ofMinutes(1);
 
-    private final HttpServerConfig config;
+    private final HttpListener config;
     private final HttpServerParts parts;
-    private final EventLoopGroup eventLoops;
+
+    /**
+     * Whether the event loops are the server's own. Only then does it use epoll and a buffer pool
+     * of its own.
+     */
+    private final boolean ownsEventLoops;
+
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final Counter handshakeErrors;
     private final Counter refusedConnections;
@@ -64,29 +70,25 @@ public final class HttpServer implements AutoCloseable {
 
     private Channel listener;
 
-    private HttpServer(HttpServerConfig config, HttpServerParts parts, MetricRegistry metrics) {
+    private HttpServer(
+            HttpListener config,
+            boolean ownsEventLoops,
+            HttpServerParts parts,
+            MetricRegistry metrics) {
         this.config = config;
+        this.ownsEventLoops = ownsEventLoops;
         this.parts = parts;
-        var threads = new DefaultThreadFactory("apiserver-io", false);
-        this.eventLoops =
-                new MultiThreadIoEventLoopGroup(
-                        IO_THREADS,
-                        threads,
-                        Epoll.isAvailable()
-                                ? EpollIoHandler.newFactory()
-                                : NioIoHandler.newFactory());
-        this.handshakeErrors = metrics.counter("apiserver_tls_handshake_errors_total");
-        this.refusedConnections = metrics.counter("trireme_apiserver_connections_refused_total");
-        metrics.gauge("trireme_apiserver_connections", () -> (Gauge<Integer>) connections::size);
+        String prefix = "trireme_" + config.name();
+        this.handshakeErrors = metrics.counter(config.name() + "_tls_handshake_errors_total");
+        this.refusedConnections = metrics.counter(prefix + "_connections_refused_total");
+        metrics.gauge(prefix + "_connections", () -> (Gauge<Integer>) connections::size);
+        metrics.gauge(prefix + "_exchanges", () -> (Gauge<Integer>) parts.exchanges()::count);
         metrics.gauge(
-                "trireme_apiserver_exchanges", () -> (Gauge<Integer>) parts.exchanges()::count);
-        metrics.gauge(
-                "trireme_apiserver_request_body_bytes",
-                () -> (Gauge<Long>) parts.bodyBudget()::usedBytes);
+                prefix + "_request_body_bytes", () -> (Gauge<Long>) parts.bodyBudget()::usedBytes);
     }
 
     /**
-     * Starts to listen.
+     * Starts the API server's listener, on event loops of its own.
      *
      * @throws ServerStartException the address is taken or the TLS files cannot be used
      */
@@ -96,42 +98,79 @@ public final class HttpServer implements AutoCloseable {
             FailureReplies failures,
             InstantSource clock,
             MetricRegistry metrics) {
-        var tls = ServerTls.context(config.tls());
-        var parts =
-                new HttpServerParts(
-                        config.limits(),
-                        handler,
-                        new ReplySender(failures, clock),
-                        failures,
-                        new BodyBudget(config.limits().bodyBytesTotalMax()),
-                        new Exchanges());
-        var server = new HttpServer(config, parts, metrics);
-        try {
-            server.listen(tls);
-        } catch (RuntimeException e) {
-            server.close();
-            throw e;
-        }
-        return server;
+        var tls = Optional.of(ServerTls.of(config.tls()));
+        var eventLoops =
+                new MultiThreadIoEventLoopGroup(
+                        IO_THREADS,
+                        new DefaultThreadFactory("apiserver-io", false),
+                        Epoll.isAvailable()
+                                ? EpollIoHandler.newFactory()
+                                : NioIoHandler.newFactory());
+        var listener =
+                new HttpListener(
+                        "apiserver", config.address(), config.limits(), () -> tls, eventLoops);
+        return new HttpServer(listener, true, parts(listener, handler, failures, clock), metrics)
+                .start();
     }
 
-    private void listen(SslContext tls) {
+    /**
+     * Starts to listen, on the caller's event loops.
+     *
+     * @throws ServerStartException the address is taken
+     */
+    public static HttpServer open(
+            HttpListener listener,
+            RequestHandler handler,
+            FailureReplies failures,
+            InstantSource clock,
+            MetricRegistry metrics) {
+        return new HttpServer(listener, false, parts(listener, handler, failures, clock), metrics)
+                .start();
+    }
+
+    private static HttpServerParts parts(
+            HttpListener listener,
+            RequestHandler handler,
+            FailureReplies failures,
+            InstantSource clock) {
+        return new HttpServerParts(
+                listener.limits(),
+                handler,
+                new ReplySender(failures, clock),
+                failures,
+                new BodyBudget(listener.limits().bodyBytesTotalMax()),
+                new Exchanges());
+    }
+
+    private HttpServer start() {
+        try {
+            listen();
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+        return this;
+    }
+
+    private void listen() {
         var bootstrap =
                 new ServerBootstrap()
-                        .group(eventLoops)
+                        .group(config.eventLoops())
                         .channel(
-                                Epoll.isAvailable()
+                                ownsEventLoops && Epoll.isAvailable()
                                         ? EpollServerSocketChannel.class
                                         : NioServerSocketChannel.class)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
-                        .childOption(ChannelOption.ALLOCATOR, allocator())
+                        .childOption(
+                                ChannelOption.ALLOCATOR,
+                                ownsEventLoops ? allocator() : ByteBufAllocator.DEFAULT)
                         .childHandler(
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        accept(channel, tls);
+                                        accept(channel);
                                     }
                                 });
         var bound = bootstrap.bind(config.address()).awaitUninterruptibly();
@@ -158,13 +197,19 @@ public final class HttpServer implements AutoCloseable {
         return (InetSocketAddress) listener.localAddress();
     }
 
-    private void accept(Channel channel, SslContext tls) {
+    private void accept(Channel channel) {
         if (connections.size() >= config.limits().connectionsMax()) {
             refuse(channel);
             return;
         }
+        var tls = config.tls().get();
+        if (tls.isEmpty()) {
+            handshakeErrors.inc();
+            var _ = channel.close();
+            return;
+        }
         connections.add(channel);
-        Handshake.begin(channel, tls, parts, handshakeErrors);
+        Handshake.begin(channel, tls.get().context(), parts, handshakeErrors);
     }
 
     /** Before the handshake, so that a refusal costs next to nothing; the client sees no reason. */
@@ -207,7 +252,12 @@ public final class HttpServer implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        var _ = eventLoops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+        if (ownsEventLoops) {
+            var _ =
+                    config.eventLoops()
+                            .shutdownGracefully(0, 2, TimeUnit.SECONDS)
+                            .awaitUninterruptibly();
+        }
     }
 
     /**

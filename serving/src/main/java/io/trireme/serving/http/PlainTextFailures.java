@@ -28,6 +28,6 @@ public final class PlainTextFailures implements FailureReplies {
 
     @Override
     public ApiReply of(ApiStatus status, ApiRequest request) {
-        return TextReply.of(status.code(), status.message() + "\n");
+        return TextReply.of(status.code(), status.message());
     }
 }

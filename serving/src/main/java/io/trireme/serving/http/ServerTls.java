@@ -21,6 +21,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -28,43 +29,64 @@ import java.util.Base64;
 import java.util.List;
 
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The TLS of the server: BoringSSL where its library loads, else the JDK's.
+ * A server's certificate and TLS settings.
  *
  * <p>A client certificate is asked for and never required. As in Kubernetes the handshake accepts
  * any certificate (the client has proven that it holds the key), and authentication answers 401
  * when the client CA did not sign it, so that the client learns the reason.
  */
-final class ServerTls {
-    private ServerTls() {}
+public final class ServerTls {
+    private final SslContext context;
 
-    static SslContext context(TlsFiles files) {
+    private ServerTls(SslContextBuilder builder, List<X509Certificate> clientCas)
+            throws SSLException {
+        builder.protocols("TLSv1.3", "TLSv1.2")
+                .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
+                .applicationProtocolConfig(
+                        new ApplicationProtocolConfig(
+                                ApplicationProtocolConfig.Protocol.ALPN,
+                                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                                ApplicationProtocolNames.HTTP_2,
+                                ApplicationProtocolNames.HTTP_1_1));
+        if (!clientCas.isEmpty()) {
+            builder.clientAuth(ClientAuth.OPTIONAL).trustManager(new AcceptingTrust(clientCas));
+        }
+        this.context = builder.build();
+    }
+
+    /**
+     * For a certificate that will be replaced. It uses the JDK's TLS, which holds no native memory.
+     *
+     * @param chain the leaf first
+     * @throws IllegalArgumentException the certificate or the key cannot be used
+     */
+    public static ServerTls of(
+            List<X509Certificate> chain, PrivateKey key, List<X509Certificate> clientCas) {
+        try {
+            return new ServerTls(
+                    SslContextBuilder.forServer(key, chain).sslProvider(SslProvider.JDK),
+                    clientCas);
+        } catch (SSLException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** For the life of the process. It uses BoringSSL if its library loads. */
+    static ServerTls of(TlsFiles files) {
         var provider = OpenSsl.isAvailable() ? SslProvider.OPENSSL_REFCNT : SslProvider.JDK;
         try {
             var builder =
                     SslContextBuilder.forServer(
-                                    new ByteArrayInputStream(chain(files)),
-                                    new ByteArrayInputStream(Files.readAllBytes(files.key())))
-                            .sslProvider(provider)
-                            .protocols("TLSv1.3", "TLSv1.2")
-                            .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
-                            .applicationProtocolConfig(
-                                    new ApplicationProtocolConfig(
-                                            ApplicationProtocolConfig.Protocol.ALPN,
-                                            ApplicationProtocolConfig.SelectorFailureBehavior
-                                                    .NO_ADVERTISE,
-                                            ApplicationProtocolConfig
-                                                    .SelectedListenerFailureBehavior.ACCEPT,
-                                            ApplicationProtocolNames.HTTP_2,
-                                            ApplicationProtocolNames.HTTP_1_1));
-            if (files.clientCa().isPresent()) {
-                var authorities = certificates(files.clientCa().get());
-                builder.clientAuth(ClientAuth.OPTIONAL)
-                        .trustManager(new AcceptingTrust(authorities));
-            }
-            return builder.build();
+                            new ByteArrayInputStream(chain(files)),
+                            new ByteArrayInputStream(Files.readAllBytes(files.key())));
+            return new ServerTls(
+                    builder.sslProvider(provider),
+                    files.clientCa().map(ServerTls::certificates).orElse(List.of()));
         } catch (IOException | CertificateException | IllegalArgumentException e) {
             throw new ServerStartException(
                     "cannot use the serving certificate "
@@ -103,6 +125,10 @@ final class ServerTls {
         } catch (GeneralSecurityException _) {
             return false;
         }
+    }
+
+    SslContext context() {
+        return context;
     }
 
     private static List<X509Certificate> certificates(Path file) {

@@ -14,7 +14,6 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Set;
 
 /** Turns an HTTP/1.1 connection into a WebSocket (RFC 6455). */
@@ -32,9 +31,7 @@ final class WebSocketUpgrade {
      * if there is none. Only pieces depend on it, so for others any is agreed to.
      */
     static String protocol(ApiRequest request, ApiReply.Cut cut) {
-        return request.headers().all("Sec-WebSocket-Protocol").stream()
-                .flatMap(header -> Arrays.stream(header.split(",", -1)))
-                .map(String::strip)
+        return WebSocketConnection.offeredProtocols(request).stream()
                 .filter(name -> cut != ApiReply.Cut.PIECES || OF_BYTES.contains(name))
                 .findFirst()
                 .orElse("");
