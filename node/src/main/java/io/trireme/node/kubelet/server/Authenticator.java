@@ -1,0 +1,102 @@
+package io.trireme.node.kubelet.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.User;
+import io.trireme.serving.ClientCertificates;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongSupplier;
+
+/** Authentication by client certificate, then by bearer token. There is no anonymous access. */
+final class Authenticator {
+    private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
+    private static final String BEARER = "Bearer ";
+    private static final int TOKENS_MAX = 1024;
+    private static final Duration VALID_LIFETIME = Duration.ofMinutes(2);
+    private static final Duration INVALID_LIFETIME = Duration.ofSeconds(10);
+
+    /** Anyone who reaches the port can cause a TokenReview, so their number at a time is small. */
+    private static final int REVIEWS_MAX = 16;
+
+    private final ClientCertificates certificates;
+    private final ApiReviews reviews;
+    private final InstantSource clock;
+    private final Semaphore reviewPermits = new Semaphore(REVIEWS_MAX);
+
+    /** By the token's hash, which keeps entries small and secrets out of the heap. */
+    private final ExpiringCache<String, Optional<User>> tokens;
+
+    Authenticator(
+            ClientCertificates certificates,
+            ApiReviews reviews,
+            InstantSource clock,
+            LongSupplier nanoTime) {
+        this.certificates = certificates;
+        this.reviews = reviews;
+        this.clock = clock;
+        this.tokens = new ExpiringCache<>(TOKENS_MAX, nanoTime);
+    }
+
+    /**
+     * @throws ApiStatusException 401 without valid credentials; 429 or 503 if a token cannot be
+     *     reviewed now
+     */
+    User require(ApiRequest request) throws InterruptedException {
+        var user =
+                request.clientCertificate()
+                        .flatMap(certificate -> certificates.find(certificate, clock.instant()));
+        if (user.isPresent()) {
+            var groups = new ArrayList<>(user.get().groups());
+            groups.add(User.AUTHENTICATED);
+            return new User(user.get().name(), "", groups, user.get().extra());
+        }
+        String header = request.headers().first("Authorization").orElse("");
+        if (header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+            user = findByToken(header.substring(BEARER.length()).strip());
+        }
+        return user.orElseThrow(() -> Rejections.of(401, "Unauthorized"));
+    }
+
+    private Optional<User> findByToken(String token) throws InterruptedException {
+        String hash = hash(token);
+        var cached = tokens.find(hash);
+        if (cached.isPresent()) {
+            return cached.get();
+        }
+        if (!reviewPermits.tryAcquire()) {
+            throw Rejections.of(429, "Too many requests, please try again later.");
+        }
+        try {
+            var user = reviews.findUser(token);
+            tokens.put(hash, user, user.isPresent() ? VALID_LIFETIME : INVALID_LIFETIME);
+            return user;
+        } catch (ApiReviews.FailedException e) {
+            LOG.atWarn().addKeyValue("error", e.getMessage()).log("cannot authenticate a request");
+            throw Rejections.of(
+                    503, "Authentication error: the API server did not review the token");
+        } finally {
+            reviewPermits.release();
+        }
+    }
+
+    private static String hash(String token) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+}

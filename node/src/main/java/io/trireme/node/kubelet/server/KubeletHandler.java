@@ -1,0 +1,65 @@
+package io.trireme.node.kubelet.server;
+
+import io.trireme.apiserver.ApiReply;
+import io.trireme.apiserver.ApiRequest;
+import io.trireme.node.cri.CriException;
+import io.trireme.serving.TextReply;
+import io.trireme.serving.http.PlainTextFailures;
+import io.trireme.serving.http.RequestHandler;
+
+import java.io.IOException;
+import java.util.List;
+
+/** The path of a request: authentication, authorization, then its endpoint. */
+record KubeletHandler(
+        Authenticator authenticator,
+        Authorizer authorizer,
+        StatusEndpoints status,
+        LogsEndpoint logs,
+        StreamEndpoints streams)
+        implements RequestHandler {
+    private static final PlainTextFailures FAILURES = new PlainTextFailures();
+
+    /** The server lets the clients of such requests pause for hours, as a stopped terminal does. */
+    @Override
+    public boolean takesBodyAsItComes(String target) {
+        var endpoint = Endpoint.of(target);
+        return endpoint.upgrades() || endpoint == Endpoint.CONTAINER_LOGS;
+    }
+
+    @Override
+    public void handle(ApiRequest request, Target target) throws IOException, InterruptedException {
+        var endpoint = Endpoint.of(request.path());
+        ApiReply reply;
+        try {
+            authorizer.require(authenticator.require(request), endpoint, request.method());
+            reply = route(endpoint, request);
+        } catch (CriException e) {
+            reply = TextReply.of(500, e.getMessage());
+        } catch (RuntimeException e) {
+            reply = FAILURES.of(e, request);
+        }
+        status.count(endpoint, reply.status());
+        target.send(reply);
+    }
+
+    private ApiReply route(Endpoint endpoint, ApiRequest request) throws InterruptedException {
+        if (!request.method().equals("GET")
+                && !(endpoint.upgrades() && request.method().equals("POST"))) {
+            throw Rejections.of(405, "405: Method Not Allowed");
+        }
+        List<String> segments = List.of(request.path().substring(1).split("/"));
+        List<String> parameters =
+                segments.isEmpty() ? segments : segments.subList(1, segments.size());
+        return switch (endpoint) {
+            case PODS -> parameters.isEmpty() ? status.pods() : TextReply.pageNotFound();
+            case METRICS -> parameters.isEmpty() ? status.metrics() : TextReply.pageNotFound();
+            case HEALTHZ -> status.health(request);
+            case CONTAINER_LOGS -> logs.reply(request, parameters);
+            case EXEC -> streams.exec(request, parameters);
+            case ATTACH -> streams.attach(request, parameters);
+            case PORT_FORWARD -> streams.portForward(request, parameters);
+            case CONFIGZ, STATS, NODE_LOGS, OTHER -> TextReply.pageNotFound();
+        };
+    }
+}

@@ -1,0 +1,87 @@
+package io.trireme.node.kubelet.server;
+
+import io.trireme.api.pem.Pem;
+import io.trireme.apiserver.http.HttpServerConfig;
+import io.trireme.node.NodeContext;
+import io.trireme.node.cri.ContainerRuntime;
+import io.trireme.node.kubelet.RunningPods;
+import io.trireme.serving.ClientCertificates;
+import io.trireme.serving.http.HttpListener;
+import io.trireme.serving.http.HttpServer;
+import io.trireme.serving.http.PlainTextFailures;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The kubelet's HTTPS server. */
+public final class KubeletServer implements AutoCloseable {
+    private static final int CONNECTIONS_MAX = 1024;
+
+    /** No endpoint takes a body. */
+    private static final int BODY_BYTES_MAX = 4096;
+
+    private final HttpServer server;
+
+    private KubeletServer(HttpServer server) {
+        this.server = server;
+    }
+
+    /**
+     * Starts to listen. Connections are closed until there is a serving certificate.
+     *
+     * @param healthProblems what {@code /healthz} reports; empty when healthy
+     * @throws ServerStartException the address is taken
+     * @throws IllegalArgumentException the client CA cannot be read
+     */
+    public static KubeletServer open(
+            KubeletServerConfig config,
+            NodeContext node,
+            ContainerRuntime runtime,
+            RunningPods pods,
+            Supplier<List<String>> healthProblems) {
+        var clientCas = Pem.certificates(config.clientCaPem());
+        var reviews = new ApiReviews(node.client());
+        var handler =
+                new KubeletHandler(
+                        new Authenticator(
+                                new ClientCertificates(clientCas),
+                                reviews,
+                                node.clock(),
+                                System::nanoTime),
+                        new Authorizer(node.nodeName(), reviews, System::nanoTime),
+                        new StatusEndpoints(pods, healthProblems, node.metrics()),
+                        new LogsEndpoint(pods, runtime, node.clock()),
+                        new StreamEndpoints(pods, runtime));
+        var listener =
+                new HttpListener(
+                        "kubelet",
+                        config.bind(),
+                        limits(),
+                        new RotatingTls(config.servingCertificate(), clientCas),
+                        node.eventLoops());
+        return new KubeletServer(
+                HttpServer.open(
+                        listener, handler, new PlainTextFailures(), node.clock(), node.metrics()));
+    }
+
+    private static HttpServerConfig.Limits limits() {
+        return HttpServerConfig.Limits.DEFAULT.toBuilder()
+                .connectionsMax(CONNECTIONS_MAX)
+                .bodyBytesMax(BODY_BYTES_MAX)
+                .drainMax(Duration.ofSeconds(2))
+                .build();
+    }
+
+    /** The address with the real port. */
+    public InetSocketAddress address() {
+        return server.address();
+    }
+
+    /** Ends all streams. */
+    @Override
+    public void close() {
+        server.close();
+    }
+}

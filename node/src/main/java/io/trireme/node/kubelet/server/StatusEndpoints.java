@@ -1,0 +1,73 @@
+package io.trireme.node.kubelet.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.codahale.metrics.MetricRegistry;
+
+import io.trireme.api.codec.Json;
+import io.trireme.apiserver.ApiReply;
+import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.HttpHeaders;
+import io.trireme.apiserver.Readiness;
+import io.trireme.apiserver.metrics.LabelledMetrics;
+import io.trireme.apiserver.metrics.PrometheusText;
+import io.trireme.client.json.ObjectCodec;
+import io.trireme.node.kubelet.RunningPods;
+import io.trireme.serving.HealthChecks;
+
+import tools.jackson.databind.node.JsonNodeFactory;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** {@code /pods}, {@code /healthz} and {@code /metrics}. */
+final class StatusEndpoints {
+    private final RunningPods pods;
+    private final HealthChecks health;
+    private final MetricRegistry registry;
+    private final LabelledMetrics labelled = new LabelledMetrics();
+    private final LabelledMetrics.Counter requests =
+            labelled.counter(
+                    "kubelet_http_requests_total",
+                    "Requests to the kubelet's server, by first path segment and status code.",
+                    "path",
+                    "code");
+
+    StatusEndpoints(
+            RunningPods pods, Supplier<List<String>> healthProblems, MetricRegistry registry) {
+        this.pods = pods;
+        this.registry = registry;
+        Readiness kubelet =
+                () -> new TreeMap<>(Map.of("kubelet", String.join("; ", healthProblems.get())));
+        this.health = new HealthChecks("healthz", List.of(kubelet));
+    }
+
+    void count(Endpoint endpoint, int status) {
+        requests.increment(endpoint.segment(), Integer.toString(status));
+    }
+
+    ApiReply pods() {
+        var list =
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("kind", "PodList")
+                        .put("apiVersion", "v1");
+        list.putObject("metadata");
+        var items = list.putArray("items");
+        pods.pods().forEach(pod -> items.add(ObjectCodec.toTree(pod)));
+        return new ApiReply.Full(
+                200, HttpHeaders.of("Content-Type", "application/json"), Json.write(list));
+    }
+
+    ApiReply health(ApiRequest request) {
+        return health.reply(request);
+    }
+
+    ApiReply metrics() {
+        byte[] text = PrometheusText.of(labelled, registry, List.of()).getBytes(UTF_8);
+        return new ApiReply.Full(
+                200, HttpHeaders.of("Content-Type", PrometheusText.CONTENT_TYPE), text);
+    }
+}
