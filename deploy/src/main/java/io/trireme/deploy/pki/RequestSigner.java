@@ -18,6 +18,8 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.pkcs.PKCS10CertificationRequest;
 import org.bouncycastle.util.io.pem.PemReader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -40,6 +42,8 @@ import java.util.TreeSet;
  * Kubernetes knows are taken over.
  */
 public final class RequestSigner implements CertificateSigner {
+    private static final Logger log = LoggerFactory.getLogger(RequestSigner.class);
+
     /** What Go's x509 keeps of a subject. Others could say more of a user than was looked at. */
     private static final Set<ASN1ObjectIdentifier> SUBJECT =
             Set.of(
@@ -86,8 +90,12 @@ public final class RequestSigner implements CertificateSigner {
             for (Path file : files) {
                 try {
                     hosts.addAll(CertificateAuthority.addressesOf(PemFiles.readCertificate(file)));
-                } catch (CertificateParsingException e) {
-                    throw new ConfigException(file + " holds unreadable names", e);
+                } catch (CertificateParsingException | ConfigException | IOException e) {
+                    // It is another server's file, whose damage must not stop this server.
+                    log.atWarn()
+                            .addKeyValue("file", file)
+                            .addKeyValue("reason", e.getMessage())
+                            .log("skipping an unreadable API server certificate");
                 }
             }
         }
