@@ -29,6 +29,7 @@ import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.cluster.JoinTokens;
 import io.trireme.deploy.embedded.EmbeddedControlPlane;
+import io.trireme.deploy.pki.CertificateAuthority;
 import io.trireme.node.agent.Agent;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfigException;
@@ -155,14 +156,12 @@ final class AgentIT {
                 .getFirst();
     }
 
-    /** A listener with an API server's certificate, which only completes handshakes. */
-    private static SSLServerSocket handshakeOnlyServer() throws IOException {
+    /** A listener that only completes handshakes, with a certificate from the cluster's PKI. */
+    private static SSLServerSocket handshakeOnlyServer(String file) throws IOException {
         Path pki = cluster.ca().getParent();
         var tls =
                 TlsContexts.mutual(
-                        cluster.ca(),
-                        pki.resolve("server-1-apiserver.crt"),
-                        pki.resolve("server-1-apiserver.key"));
+                        cluster.ca(), pki.resolve(file + ".crt"), pki.resolve(file + ".key"));
         var listener =
                 (SSLServerSocket)
                         tls.getServerSocketFactory()
@@ -241,6 +240,52 @@ final class AgentIT {
     }
 
     @Test
+    void serverWithANodesCertificateIsNotTakenForAnApiServer() throws Exception {
+        join("careful").close();
+        Path pki = cluster.ca().getParent();
+        var subject =
+                new CertificateAuthority.Subject(
+                        "system:node:n", List.of(), List.of("127.0.0.1"), true, false);
+        CertificateAuthority.openOrCreate(pki, "ca", Instant.now())
+                .issue(pki, "kubelet", subject, Instant.now());
+        try (var kubelet = handshakeOnlyServer("kubelet");
+                var _ =
+                        open(
+                                config(
+                                        "careful",
+                                        NO_TOKEN,
+                                        URI.create("https://127.0.0.1:" + kubelet.getLocalPort())),
+                                0);
+                var socket = (SSLSocket) kubelet.accept()) {
+            assertThrows(IOException.class, socket::startHandshake);
+        }
+    }
+
+    @Test
+    void tokenCreatePrintsACommandThatJoins() throws Exception {
+        Path config = cluster.kubeconfig().resolveSibling("server-1/server.yaml");
+        Path copy = data.resolve("server.yaml");
+        Files.writeString(
+                copy,
+                Files.readString(config)
+                        .replaceFirst(
+                                "api-bind: .*", "api-bind: " + cluster.address().getAuthority()));
+        var run = new CommandRun();
+        assertEquals(
+                0, run.run("token", "create", "--config=" + copy, "--ttl=5m"), run.err::toString);
+        List<String> words = List.of(run.out.toString().strip().split(" "));
+        assertEquals(
+                List.of("trireme", "agent", "--server", cluster.address().toString(), "--token"),
+                words.subList(0, 5));
+        assertEquals(List.of("--ca-hash", caHash.toString()), words.subList(6, 8));
+        var printed = BootstrapToken.parse(words.get(5));
+        try (var agent =
+                open(config("printed", () -> Optional.of(printed), cluster.address()), 0)) {
+            assertEquals("system:node:printed", whoAmI(agent).path("username").asString());
+        }
+    }
+
+    @Test
     void expiredTokenIsRejected() throws Exception {
         var expired = JoinTokens.create(admin, Optional.of(Instant.EPOCH));
         new CommandRun()
@@ -307,7 +352,7 @@ final class AgentIT {
         join("rotated").close();
         var first = storedCertificate();
         try (var server = new TcpForwarder(cluster.address());
-                var standby = handshakeOnlyServer()) {
+                var standby = handshakeOnlyServer("server-1-apiserver")) {
             // A stored endpoint is used only when the configured server fails.
             Files.writeString(
                     data.resolve("agent/api-servers"),

@@ -37,8 +37,11 @@ record Credential(List<X509Certificate> chain, PrivateKey key) {
 
     /** A random time at 70 to 90 % of the lifetime, so that nodes do not all rotate at once. */
     Instant rotationTime(RandomGenerator random) {
-        Instant notBefore = certificate().getNotBefore().toInstant();
-        long lifetimeMillis = Duration.between(notBefore, notAfter()).toMillis();
+        return rotationTime(certificate().getNotBefore().toInstant(), notAfter(), random);
+    }
+
+    static Instant rotationTime(Instant notBefore, Instant notAfter, RandomGenerator random) {
+        long lifetimeMillis = Duration.between(notBefore, notAfter).toMillis();
         return notBefore.plusMillis(
                 (long) (lifetimeMillis * random.nextDouble(ROTATION_MIN, ROTATION_MAX)));
     }
