@@ -27,8 +27,8 @@ data-dir: /var/lib/trireme/store
 #                                            files they take all requests for anonymous ones
 #   sa.key, sa.pub                           what signs service account tokens, the same on all servers, and
 #                                            the public keys whose tokens count, that of sa.key first
-#   ca.key                                   not needed; with it, on all servers, approved certificate signing
-#                                            requests are signed
+#   ca.key                                   on all servers, to sign approved certificate signing requests. Nodes
+#                                            need it in order to join
 pki-dir: /etc/trireme/pki
 
 # Every server and the address its store member listens on (mutual TLS).
@@ -102,6 +102,7 @@ etcd-bind: 127.0.0.1:2379
 
 # Services get their cluster addresses from here: an IPv4 range, an IPv6 range, or one of each with a comma
 # between them, the usual one first. Equal on all servers. ServiceCIDR objects add more. Default 10.0.0.0/24.
+# The tenth address is the cluster DNS of the nodes; a Service gets it only if it asks for it.
 # service-cidr: 10.0.0.0/24
 
 # Services of type LoadBalancer get their addresses from here: networks, without their first and last address,
