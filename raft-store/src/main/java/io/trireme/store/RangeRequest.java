@@ -7,13 +7,28 @@ import static java.util.Objects.requireNonNull;
  *
  * @param counted whether the answer says how many keys the whole range holds. With a limit that may
  *     cost more than the answer itself, since all that follows has to be looked at
+ * @param pageBytes a read in key order ends with the entry that brings it to this size, and reports
+ *     that there are more; 0 for no such limit
  */
 public record RangeRequest(
-        KeyRange range, RangeOptions options, Consistency consistency, boolean counted) {
+        KeyRange range,
+        RangeOptions options,
+        Consistency consistency,
+        boolean counted,
+        long pageBytes) {
     public RangeRequest {
         requireNonNull(range, "range");
         requireNonNull(options, "options");
         requireNonNull(consistency, "consistency");
+        if (pageBytes < 0) {
+            throw new IllegalArgumentException("page size " + pageBytes + " is negative");
+        }
+    }
+
+    /** A request without a limit in bytes. */
+    public RangeRequest(
+            KeyRange range, RangeOptions options, Consistency consistency, boolean counted) {
+        this(range, options, consistency, counted, 0);
     }
 
     /** One that is counted. */
@@ -34,6 +49,10 @@ public record RangeRequest(
         return with(options.withLimit(limit));
     }
 
+    public RangeRequest withPageBytes(long bytes) {
+        return new RangeRequest(range, options, consistency, counted, bytes);
+    }
+
     public RangeRequest at(Revision revision) {
         return with(options.at(revision));
     }
@@ -44,15 +63,15 @@ public record RangeRequest(
     }
 
     private RangeRequest with(RangeOptions other) {
-        return new RangeRequest(range, other, consistency, counted);
+        return new RangeRequest(range, other, consistency, counted, pageBytes);
     }
 
     public RangeRequest with(Consistency other) {
-        return new RangeRequest(range, options, other, counted);
+        return new RangeRequest(range, options, other, counted, pageBytes);
     }
 
     /** For who needs to know only whether there is more than the limit. */
     public RangeRequest uncounted() {
-        return new RangeRequest(range, options, consistency, false);
+        return new RangeRequest(range, options, consistency, false, pageBytes);
     }
 }

@@ -22,6 +22,7 @@ final class Selection {
     private final boolean bounded;
     private final boolean sorted;
     private final boolean valuesNeeded;
+    private final long pageBytes;
     private final long bytesMax;
     private final AnswerSpace space;
     private final List<KeyValue> entries = new ArrayList<>();
@@ -31,12 +32,19 @@ final class Selection {
 
     /**
      * @param counted whether all entries are counted, also behind the limit
+     * @param pageBytes no entry is kept once the answer has this size; 0 for no such limit
      * @param bytesMax how much of keys and values may be kept
      * @param space is asked for each part of it
      */
-    Selection(RangeOptions options, boolean counted, long bytesMax, AnswerSpace space) {
+    Selection(
+            RangeOptions options,
+            boolean counted,
+            long pageBytes,
+            long bytesMax,
+            AnswerSpace space) {
         this.options = options;
         this.counted = counted || options.detail() == Detail.COUNT;
+        this.pageBytes = pageBytes == 0 ? Long.MAX_VALUE : pageBytes;
         this.bytesMax = bytesMax;
         this.space = space;
         this.bounded =
@@ -54,7 +62,7 @@ final class Selection {
 
     /** Whether no further entry makes any difference: all that is asked for is known. */
     boolean isComplete() {
-        return !counted && !sorted && options.limit() > 0 && admitted > options.limit();
+        return !counted && !sorted && admitted > entries.size();
     }
 
     /** Whether the next entry is to be added with its value. */
@@ -68,7 +76,9 @@ final class Selection {
     }
 
     private boolean hasRoom() {
-        return sorted || options.limit() == 0 || entries.size() < options.limit();
+        return sorted
+                || (bytes < pageBytes
+                        && (options.limit() == 0 || entries.size() < options.limit()));
     }
 
     /** Counts an entry that is not wanted. */

@@ -59,7 +59,12 @@ public final class StateReader {
         Found found =
                 read(
                         request.range(),
-                        new Selection(options, request.counted(), answerBytesMax, space));
+                        new Selection(
+                                options,
+                                request.counted(),
+                                request.pageBytes(),
+                                answerBytesMax,
+                                space));
         return new RangeOutcome.Found(
                 found.entries(),
                 found.more(),
@@ -94,7 +99,7 @@ public final class StateReader {
 
     /** Reads without a look at the head; the revision must be zero or one that is kept. */
     Found read(KeyRange range, RangeOptions options) {
-        return read(range, new Selection(options, true, answerBytesMax, space));
+        return read(range, new Selection(options, true, 0, answerBytesMax, space));
     }
 
     record Found(List<KeyValue> entries, boolean more, long count) {}

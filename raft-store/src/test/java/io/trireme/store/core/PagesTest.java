@@ -56,6 +56,19 @@ class PagesTest {
     }
 
     @Test
+    void aPageEndsWithTheEntryThatReachesItsSizeInBytes() {
+        long entryBytes = read(ALL).entries().getFirst().sizeBytes();
+        var request = ALL.withLimit(0).withPageBytes(entryBytes + 1);
+        steps = 0;
+        RangeOutcome.Found page = read(request.uncounted());
+        assertEquals(List.of("000", "001"), keys(page));
+        assertTrue(page.more());
+        assertEquals(3, steps);
+        assertEquals(KEYS, read(request).count());
+        assertEquals(List.of("000"), keys(read(request.at(HALF).withPageBytes(1))));
+    }
+
+    @Test
     void anUncountedPageOfThePastEndsBehindItsLimitToo() {
         RangeOutcome.Found page = read(ALL.at(HALF).uncounted());
         assertEquals(List.of("v0", "v1", "v2"), texts(page));
