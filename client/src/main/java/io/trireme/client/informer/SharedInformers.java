@@ -73,7 +73,12 @@ public final class SharedInformers implements AutoCloseable {
      * @param what changes the object
      */
     public synchronized <T extends HasMetadata> void drop(Class<T> type, Consumer<T> what) {
-        drops.put(ResourceType.of(type), requireNonNull(what, "what"));
+        drop(ResourceType.of(type), what);
+    }
+
+    /** As above, for a resource that may be known at run time only. */
+    public synchronized <T extends HasMetadata> void drop(ResourceType<T> type, Consumer<T> what) {
+        drops.put(type, requireNonNull(what, "what"));
     }
 
     public <T extends HasMetadata> Informer<T> informer(Class<T> type) {

@@ -262,6 +262,12 @@ public final class MetadataCaches implements AutoCloseable {
                 seen.isPresent()
                         ? Optional.empty()
                         : Optional.of(new SharedInformers(client, random, metrics, firstReads));
+        // No reader of these caches uses annotations, which may take 256 KiB of each object.
+        own.ifPresent(
+                informers ->
+                        informers.drop(
+                                resource.type(),
+                                object -> object.getMetadata().setAnnotations(Map.of())));
         Informer<PartialObjectMetadata> informer =
                 seen.orElseGet(
                         () -> own.orElseThrow().informer(resource.type(), InformerOptions.ALL));
