@@ -157,7 +157,7 @@ public final class ControlPlane implements AutoCloseable {
                         () -> leases.byRole().values()));
         parts.add(
                 LateStart.when(
-                        api::ready,
+                        StartupReadiness.logged(api::failingChecks),
                         List.of(
                                 resources::advertise,
                                 // Last, so that it is the first to stop: others wait for its

@@ -144,9 +144,15 @@ public final class ApiServer implements AutoCloseable {
 
     /** Whether all checks of {@code /readyz} are fine. */
     public boolean ready() {
-        return ready.stream()
-                .flatMap(one -> one.checks().values().stream())
-                .allMatch(String::isEmpty);
+        return failingChecks().isEmpty();
+    }
+
+    /** The reason of each check of {@code /readyz} that fails, by the check's name. */
+    public SortedMap<String, String> failingChecks() {
+        var failing = new TreeMap<String, String>();
+        ready.forEach(one -> failing.putAll(one.checks()));
+        failing.values().removeIf(String::isEmpty);
+        return failing;
     }
 
     /** What every cluster has of the kinds that are served. */
