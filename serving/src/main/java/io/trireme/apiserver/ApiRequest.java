@@ -25,6 +25,12 @@ public record ApiRequest(
         Optional<X509Certificate> clientCertificate,
         String remoteAddress,
         Optional<RequestStream> stream) {
+    /**
+     * Marks a client that buffers responses in the server's own heap. Its paged lists end after a
+     * few MiB, and so do the items in the response to its deletecollection.
+     */
+    public static final String BUFFERED_HEADER = "Trireme-Buffered";
+
     public ApiRequest {
         requireNonNull(method, "method");
         requireNonNull(path, "path");

@@ -5,7 +5,7 @@ import io.trireme.api.GroupVersionKind;
 import io.trireme.api.kinds.KindRules;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.resource.ResourceDefinition;
-import io.trireme.apiserver.registry.cache.Encodings;
+import io.trireme.apiserver.registry.cache.CacheMemory;
 import io.trireme.apiserver.registry.cache.WatchCache;
 import io.trireme.apiserver.registry.object.Attached;
 import io.trireme.apiserver.registry.object.Clock;
@@ -36,7 +36,7 @@ final class BuiltInResources {
 
     private final Map<GroupResource, WatchCache> caches = new LinkedHashMap<>();
     private final RegistryConfig config;
-    private final Encodings encodings = Encodings.ofHeap();
+    private final CacheMemory memory;
     private final ServiceAllocation allocation;
     private final SharedLease eventLife;
     private final List<Resource> all;
@@ -47,8 +47,10 @@ final class BuiltInResources {
             Store store,
             ObjectStorage storage,
             Ownership ownership,
-            Clock clock) {
+            Clock clock,
+            CacheMemory memory) {
         this.config = config;
+        this.memory = memory;
         eventLife = new SharedLease(store.leases(), config.eventTtl(), System::nanoTime);
         var published =
                 new PublishedAddresses(plain(definitions, ADDRESSES), storage, ownership, clock);
@@ -110,8 +112,7 @@ final class BuiltInResources {
                 new GroupResource(BuiltInKinds.storageKind(kind).group(), definition.plural());
         var cache =
                 caches.computeIfAbsent(
-                        storage,
-                        name -> new WatchCache(name, new FieldIndex(definition), encodings));
+                        storage, name -> new WatchCache(name, new FieldIndex(definition), memory));
         return new Resource(definition, rules(kind), storage, view(kind), effects, cache);
     }
 

@@ -1,10 +1,9 @@
 package io.trireme.apiserver.registry;
 
 import io.trireme.api.GroupResource;
-import io.trireme.api.codec.Json;
 import io.trireme.apiserver.ObjectReader;
-import io.trireme.apiserver.registry.cache.CachedObject;
 import io.trireme.apiserver.registry.cache.WatchCache;
+import io.trireme.apiserver.registry.object.StoredObject;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -17,7 +16,8 @@ record CacheReader(Map<GroupResource, WatchCache> caches) implements ObjectReade
     @Override
     public List<ObjectNode> list(GroupResource resource, String namespace) {
         return cache(resource).snapshot().namespace(namespace).stream()
-                .map(CacheReader::tree)
+                .map(StoredObject::findTree)
+                .flatMap(Optional::stream)
                 .toList();
     }
 
@@ -30,7 +30,8 @@ record CacheReader(Map<GroupResource, WatchCache> caches) implements ObjectReade
     public List<ObjectNode> first(int countMax, GroupResource resource, String namespace) {
         return cache(resource).snapshot().namespace(namespace).stream()
                 .limit(countMax)
-                .map(CacheReader::tree)
+                .map(StoredObject::findTree)
+                .flatMap(Optional::stream)
                 .toList();
     }
 
@@ -39,14 +40,15 @@ record CacheReader(Map<GroupResource, WatchCache> caches) implements ObjectReade
             GroupResource resource, String namespace, String label, String value) {
         return cache(resource).snapshot().namespace(namespace).stream()
                 .filter(object -> value.equals(object.labels().get(label)))
-                .map(CacheReader::tree)
+                .map(StoredObject::findTree)
+                .flatMap(Optional::stream)
                 .toList();
     }
 
     @Override
     public Optional<ObjectNode> find(GroupResource resource, String namespace, String name) {
         String path = namespace.isEmpty() ? name : namespace + "/" + name;
-        return cache(resource).find(path).map(CacheReader::tree);
+        return cache(resource).find(path).flatMap(StoredObject::findTree);
     }
 
     @Override
@@ -60,9 +62,5 @@ record CacheReader(Map<GroupResource, WatchCache> caches) implements ObjectReade
             throw new IllegalArgumentException("no resource " + resource + " is stored");
         }
         return cache;
-    }
-
-    private static ObjectNode tree(CachedObject object) {
-        return (ObjectNode) Json.parse(object.json().withVersion(object.revision().value()));
     }
 }

@@ -7,7 +7,7 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.registry.admission.LiveReader;
-import io.trireme.apiserver.registry.cache.Encodings;
+import io.trireme.apiserver.registry.cache.CacheMemory;
 import io.trireme.apiserver.registry.cache.WatchCache;
 import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.Effects;
@@ -56,7 +56,11 @@ final class ComponentStatuses {
     private final Replies replies;
 
     ComponentStatuses(
-            ResourceDefinition definition, LiveReader live, Clock clock, Replies replies) {
+            ResourceDefinition definition,
+            LiveReader live,
+            Clock clock,
+            Replies replies,
+            CacheMemory memory) {
         var name = definition.groupResource();
         // Nothing of it is stored, so nothing is ever in the cache.
         this.resource =
@@ -66,7 +70,7 @@ final class ComponentStatuses {
                         name,
                         ObjectView.IDENTITY,
                         Effects.NONE,
-                        new WatchCache(name, new FieldIndex(definition), Encodings.ofHeap()));
+                        new WatchCache(name, new FieldIndex(definition), memory));
         this.live = live;
         this.clock = clock;
         this.replies = replies;

@@ -27,6 +27,7 @@ import io.trireme.apiserver.registry.admission.AdmissionChain;
 import io.trireme.apiserver.registry.admission.LiveReader;
 import io.trireme.apiserver.registry.admission.Surroundings;
 import io.trireme.apiserver.registry.cache.CacheFeed;
+import io.trireme.apiserver.registry.cache.CacheMemory;
 import io.trireme.apiserver.registry.cache.StorageKeys;
 import io.trireme.apiserver.registry.connect.Connects;
 import io.trireme.apiserver.registry.custom.CustomResources;
@@ -40,9 +41,11 @@ import io.trireme.apiserver.registry.object.Warnings;
 import io.trireme.apiserver.registry.read.Listing;
 import io.trireme.apiserver.registry.read.Replies;
 import io.trireme.apiserver.registry.read.ReplyForm;
+import io.trireme.apiserver.registry.read.ReplyMemory;
 import io.trireme.apiserver.registry.read.Watching;
 import io.trireme.apiserver.registry.write.Creation;
 import io.trireme.apiserver.registry.write.Deletion;
+import io.trireme.apiserver.registry.write.HeapQuota;
 import io.trireme.apiserver.registry.write.Housekeeping;
 import io.trireme.apiserver.registry.write.Ownership;
 import io.trireme.apiserver.registry.write.ParentObjects;
@@ -104,16 +107,21 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
             SchemaCatalog schemas,
             InstantSource time,
             RandomGenerator random,
-            MetricRegistry metrics) {
+            MetricRegistry metrics,
+            long heapBytes) {
+        var memory = new CacheMemory(store, heapBytes);
+        HeapQuota.register(memory, metrics);
+        var replyMemory = new ReplyMemory(heapBytes, metrics);
         var clock = new Clock(time, random);
         var refused = metrics.counter("trireme_fenced_writes_refused_total");
         var storage = new ObjectStorage(store, refused::inc);
         var ownership = new Ownership(clock);
-        var builtIn = new BuiltInResources(definitions, config, store, storage, ownership, clock);
+        var builtIn =
+                new BuiltInResources(definitions, config, store, storage, ownership, clock, memory);
         var resources = builtIn.all();
         var caches = builtIn.caches();
         served = new ServedResources(resources, definitions);
-        feed = new CacheFeed(store, caches.values());
+        feed = new CacheFeed(store, caches.values(), memory);
         reader = new CacheReader(caches);
         LiveReader live =
                 (resource, namespace, name) ->
@@ -139,7 +147,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         var admission =
                 AdmissionChain.standard(
                         reader, live, namespaces, clock, authorizer, reviewers.all());
-        replies = new Replies(clock);
+        replies = new Replies(clock, replyMemory);
         var listing = new Listing(store, feed);
         catalog = new PresentCatalog(served, listing);
         lookup = new ResourceLookup(served, storage, listing);
@@ -162,7 +170,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         var updating = new Updating(storage, admission, ownership, guard, quotas);
         var patching = new Patching(clock);
         var deletion = new Deletion(storage, admission, clock);
-        var watching = new Watching(feed, listing, clock, metrics);
+        var watching = new Watching(feed, listing, clock, replyMemory, metrics);
         verbs =
                 new Verbs(
                         storage, creation, updating, patching, deletion, listing, watching, replies,
@@ -193,7 +201,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
                 definitions.stream()
                         .filter(definition -> definition.plural().equals("componentstatuses"))
                         .findFirst()
-                        .map(found -> new ComponentStatuses(found, live, clock, replies));
+                        .map(found -> new ComponentStatuses(found, live, clock, replies, memory));
         var remotes = new RemoteCalls(upstream, services, config.others().frontProxy());
         upkeep =
                 new Upkeep(
@@ -228,7 +236,30 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
             InstantSource time,
             RandomGenerator random,
             MetricRegistry metrics) {
-        var api = new ResourceApi(config, store, definitions, schemas, time, random, metrics);
+        return open(
+                config,
+                store,
+                definitions,
+                schemas,
+                time,
+                random,
+                metrics,
+                Runtime.getRuntime().maxMemory());
+    }
+
+    /** As above, with the memory budgets of a heap of this size. */
+    static ResourceApi open(
+            RegistryConfig config,
+            Store store,
+            Collection<ResourceDefinition> definitions,
+            SchemaCatalog schemas,
+            InstantSource time,
+            RandomGenerator random,
+            MetricRegistry metrics,
+            long heapBytes) {
+        var api =
+                new ResourceApi(
+                        config, store, definitions, schemas, time, random, metrics, heapBytes);
         api.feed.start();
         api.upkeep.start();
         return api;

@@ -34,7 +34,8 @@ record ServedParams(ServedResources served) implements ParamKinds {
         public Optional<ObjectNode> find(String namespace, String name) {
             return resource.cache()
                     .find(resource.path(namespace, name))
-                    .map(cached -> resource.view().served(StoredObject.of(cached).tree()));
+                    .flatMap(StoredObject::findTree)
+                    .map(resource.view()::served);
         }
 
         @Override
@@ -42,7 +43,8 @@ record ServedParams(ServedResources served) implements ParamKinds {
             return resource.view()
                     .servedAll(
                             resource.cache().snapshot().namespace(namespace).stream()
-                                    .map(cached -> StoredObject.of(cached).tree())
+                                    .map(StoredObject::findTree)
+                                    .flatMap(Optional::stream)
                                     .toList());
         }
     }

@@ -38,6 +38,9 @@ import java.util.Set;
 
 /** The verbs of a resource itself. */
 final class Verbs {
+    /** The size at which a list ends for a client that holds it whole in this process. */
+    private static final long BUFFERED_BYTES = 4 << 20;
+
     /** Said where a delete of a Job leaves open what becomes of its pods. */
     private static final String PODS_PRESERVED =
             "child pods are preserved by default when jobs are deleted; set"
@@ -98,13 +101,7 @@ final class Verbs {
         var form = ReplyForm.of(request, resource, verb.equals("watch"));
         return switch (verb) {
             case "get" -> get(resource, request, info, form);
-            case "list" ->
-                    replies.list(
-                            resource,
-                            form,
-                            listing.list(
-                                    resource,
-                                    ListOptions.of(request.query(), info, resource, false)));
+            case "list" -> list(resource, request, info, form);
             case "watch" -> watch(resource, request, info, form);
             case "create" -> create(resource, request, info, user, form);
             case "update" -> update(resource, request, info, user, form, Updating.Kind.MAIN);
@@ -113,6 +110,21 @@ final class Verbs {
             case "deletecollection" -> deleteCollection(resource, request, info, user, form);
             case String _ -> throw Failures.methodNotAllowed();
         };
+    }
+
+    private ApiReply list(Resource resource, ApiRequest request, RequestInfo info, ReplyForm form)
+            throws InterruptedException {
+        var options = ListOptions.of(request.query(), info, resource, false);
+        return replies.list(
+                resource,
+                form,
+                isBuffered(request)
+                        ? listing.list(resource, options, BUFFERED_BYTES)
+                        : listing.list(resource, options));
+    }
+
+    private static boolean isBuffered(ApiRequest request) {
+        return request.headers().has(ApiRequest.BUFFERED_HEADER);
     }
 
     private ApiReply watch(Resource resource, ApiRequest request, RequestInfo info, ReplyForm form)
@@ -146,7 +158,7 @@ final class Verbs {
         var object =
                 read(resource, info, request.query().text("resourceVersion"))
                         .orElseThrow(() -> Failures.notFound(resource.name(), info.name()));
-        return replies.object(200, resource, form, object, new Warnings());
+        return replies.found(resource, form, resource.key(info.namespace(), info.name()), object);
     }
 
     Optional<StoredObject> read(Resource resource, RequestInfo info, String version)
@@ -165,7 +177,8 @@ final class Verbs {
         }
         return resource.cache()
                 .find(resource.path(info.namespace(), info.name()))
-                .map(StoredObject::of);
+                .map(StoredObject::of)
+                .flatMap(StoredObject::findLoaded);
     }
 
     private ApiReply create(
@@ -372,6 +385,11 @@ final class Verbs {
                 listing.list(
                         resource, inPages(ListOptions.of(request.query(), info, resource, false)));
         new CollectionDeletion(deletion).delete(context, options, page.objects());
-        return replies.list(resource, form, page);
+        var shown =
+                isBuffered(request)
+                        ? page.objects().subList(0, page.countWithin(BUFFERED_BYTES))
+                        : page.objects();
+        return replies.list(
+                resource, form, page.with(CollectionDeletion.readableAfterwards(resource, shown)));
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.apiserver.registry.cache.CacheFeed;
+import io.trireme.apiserver.registry.cache.CacheMemory;
 import io.trireme.store.Bytes;
 import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
@@ -92,7 +93,7 @@ final class FeedFaultTest {
             young.commit(Transaction.put(Bytes.utf8("/" + i), Bytes.EMPTY));
         }
         young.watchOnlyFrom(young.currentRevision());
-        try (var feed = new CacheFeed(young, List.of())) {
+        try (var feed = new CacheFeed(young, List.of(), new CacheMemory(young, 1L << 30))) {
             feed.start();
             young.awaitStalledWatch();
         }

@@ -10,6 +10,7 @@ import io.trireme.api.codec.Json;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.HttpHeaders;
+import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -26,10 +27,13 @@ final class SlowWatchTest {
     private static final String MAPS = "/api/v1/namespaces/default/configmaps";
     private static final String WATCH = MAPS + "?watch=1&resourceVersion=";
 
-    /** Of a million bytes each: more than the ring holds. */
-    private static final int LARGE_EVENTS = 20;
+    /** The events of all resources may take a sixteenth of it. */
+    private static final long HEAP_BYTES = 8 << 20;
 
-    private final TestRegistry registry = TestRegistry.open();
+    /** Of 15,000 bytes each, so that their bodies are on the heap: more than the ring holds. */
+    private static final int LARGE_EVENTS = 50;
+
+    private final TestRegistry registry = TestRegistry.withHeap(new InMemoryStore(), HEAP_BYTES);
 
     /** A client that takes nothing until it is told to. */
     private static final class StalledSink implements BodySink {
@@ -93,7 +97,7 @@ final class SlowWatchTest {
         String last = create("seen", 1);
         assertTrue(sink.stalled.await(20, TimeUnit.SECONDS));
         for (int i = 0; i < LARGE_EVENTS; i++) {
-            create("missed-" + i, 1_000_000);
+            create("missed-" + i, 15_000);
         }
         String present = registry.get(MAPS + "?limit=1").text("/metadata/resourceVersion");
         assertEquals(0, terminated.getCount());

@@ -85,6 +85,10 @@ public final class TestRegistry implements AutoCloseable {
     private volatile SortedMap<String, String> broughtIn = new TreeMap<>();
 
     private TestRegistry(Store store, RegistryConfig config, InstantSource clock) {
+        this(store, config, clock, Runtime.getRuntime().maxMemory());
+    }
+
+    private TestRegistry(Store store, RegistryConfig config, InstantSource clock, long heapBytes) {
         this.store = store;
         this.clock = () -> clock.instant().plus(passed);
         api =
@@ -95,7 +99,8 @@ public final class TestRegistry implements AutoCloseable {
                         SchemaCatalog.builtIn(),
                         this.clock,
                         new Random(7),
-                        metrics);
+                        metrics,
+                        heapBytes);
         chain = chain();
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
@@ -199,6 +204,12 @@ public final class TestRegistry implements AutoCloseable {
 
     static TestRegistry over(Store store, RegistryConfig config) {
         return new TestRegistry(store, config, () -> NOW);
+    }
+
+    /** A server with the memory budgets of a heap of this size. */
+    static TestRegistry withHeap(Store store, long heapBytes) {
+        return new TestRegistry(
+                store, RegistryConfig.defaults().withTokens(issuer()), () -> NOW, heapBytes);
     }
 
     /** From now on requests go over a socket, and answers come back over it. */

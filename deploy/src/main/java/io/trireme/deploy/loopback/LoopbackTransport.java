@@ -75,6 +75,7 @@ public final class LoopbackTransport implements ApiTransport {
         String query = mark < 0 ? "" : call.pathAndQuery().substring(mark + 1);
         var headers = HttpHeaders.builder();
         call.headers().forEach(headers::add);
+        headers.add(ApiRequest.BUFFERED_HEADER, "true");
         return server.handle(
                 new ApiRequest(
                         call.method(),

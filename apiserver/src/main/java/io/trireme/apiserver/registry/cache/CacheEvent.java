@@ -104,7 +104,15 @@ public final class CacheEvent {
         encodings.remove(form);
     }
 
+    /** The size of the larger one of the two versions. */
+    public int bodyBytes() {
+        return Math.max(
+                object.body().sizeBytes(),
+                previous.map(before -> before.body().sizeBytes()).orElse(0));
+    }
+
     int sizeBytes() {
-        return object.sizeBytes();
+        return Math.max(
+                object.retainedBytes(), previous.map(CachedObject::retainedBytes).orElse(0));
     }
 }

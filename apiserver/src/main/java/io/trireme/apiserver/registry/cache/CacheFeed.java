@@ -2,8 +2,6 @@ package io.trireme.apiserver.registry.cache;
 
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
-import io.trireme.store.RangeOutcome;
-import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
@@ -17,12 +15,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /**
  * Feeds all watch caches of a server from one watch of the store, on a thread of its own. Where the
@@ -34,19 +34,31 @@ public final class CacheFeed implements AutoCloseable {
     private static final KeyRange OBJECTS = KeyRange.prefix(Bytes.utf8(StorageKeys.ROOT));
     private static final Duration POLL_LIMIT = Duration.ofSeconds(5);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
-    private static final int PAGE = 500;
+
+    /** How much is read into new caches before the watch is polled again. */
+    private static final long FILL_STEP_BYTES = 8 << 20;
+
+    /** How often a starting server tries to take over history before it starts without. */
+    private static final int HISTORY_ATTEMPTS_MAX = 2;
 
     /** How much history a starting server takes over, so that watches resume across a restart. */
     private static final long HISTORY_MAX = 4000;
 
     private final Store store;
+    private final CacheMemory memory;
     private final Map<String, WatchCache> cachesByPrefix = new HashMap<>();
     private final Thread thread;
 
     // The feed's thread only, once it runs: caches that come and go, and those of them that are
     // not filled yet.
     private final Map<String, WatchCache> followed = new HashMap<>();
-    private final List<WatchCache> fresh = new ArrayList<>();
+    private final Map<WatchCache, CacheFill> fills = new LinkedHashMap<>();
+    private List<WatchCache> all;
+
+    /** The feed's thread only: every change up to this revision has been dispatched. */
+    private Revision position = Revision.ZERO;
+
+    private int compactedWatches;
 
     /** The feed's thread only: from where on the store said that changes can be followed. */
     private Revision floor = Revision.ZERO;
@@ -60,11 +72,13 @@ public final class CacheFeed implements AutoCloseable {
     private boolean loaded;
     private boolean closed;
     private boolean stopped;
-    private Optional<String> trouble = Optional.of("not started");
+    private Optional<String> trouble = Optional.of("the watch caches are loading");
     private Watch watch;
 
-    public CacheFeed(Store store, Collection<WatchCache> caches) {
+    public CacheFeed(Store store, Collection<WatchCache> caches, CacheMemory memory) {
         this.store = store;
+        this.memory = memory;
+        all = List.copyOf(caches);
         for (var cache : caches) {
             cachesByPrefix.put(StorageKeys.prefix(cache.resource()), cache);
         }
@@ -86,11 +100,13 @@ public final class CacheFeed implements AutoCloseable {
             String prefix = StorageKeys.prefix(cache.resource());
             wanted.put(prefix, cache);
             if (followed.get(prefix) != cache) {
-                fresh.add(cache);
+                fills.put(cache, new CacheFill(cache));
             }
         }
         followed.clear();
         followed.putAll(wanted);
+        all = Stream.concat(cachesByPrefix.values().stream(), followed.values().stream()).toList();
+        fills.keySet().removeIf(cache -> cache(StorageKeys.prefix(cache.resource())) != cache);
     }
 
     /** Every cache holds all changes up to this revision. */
@@ -156,7 +172,7 @@ public final class CacheFeed implements AutoCloseable {
         try {
             while (!isClosed()) {
                 try {
-                    follow(load());
+                    loadAndFollow();
                 } catch (StoreException e) {
                     report("the store failed: " + e.getMessage());
                     pause();
@@ -182,118 +198,81 @@ public final class CacheFeed implements AutoCloseable {
         fault.complete(cause);
     }
 
-    /** Reads everything as of a recent revision and says from where to follow. */
-    private Revision load() {
+    /** Reads everything as of a recent revision, then follows the store until its watch ends. */
+    private void loadAndFollow() throws InterruptedException {
         floor = max(floor, store.status().compactionFloor());
         var current = store.currentRevision();
         // Caches that were whole once must never show an older state under a newer revision.
-        long history = loaded() ? 0 : HISTORY_MAX;
-        long wanted = Math.max(floor.value(), current.value() - history);
-        var base = new Revision(Math.max(wanted, Revision.INITIAL.value()));
-        var state = readAll(OBJECTS, base);
-        if (state.isEmpty()) {
-            base = current;
-            state = readAll(OBJECTS, current);
+        boolean withHistory = !loaded() && compactedWatches < HISTORY_ATTEMPTS_MAX;
+        long wanted = Math.max(floor.value(), current.value() - (withHistory ? HISTORY_MAX : 0));
+        position = new Revision(Math.max(wanted, Revision.INITIAL.value()));
+        all.forEach(cache -> fills.put(cache, new CacheFill(cache)));
+        try (var opened = store.watch(OBJECTS, position.next())) {
+            if (takeWatch(opened)) {
+                // History becomes events only in caches that are filled before the watch is polled.
+                fill(withHistory ? Long.MAX_VALUE : FILL_STEP_BYTES);
+                follow(opened, current);
+            }
         }
-        if (state.isEmpty()) {
-            throw new StoreException.Unavailable("the store compacted while it was being read");
-        }
-        replace(cachesByPrefix, state.get(), base);
-        // Only now is it known which these are: the definitions have just been read.
-        replace(followed, state.get(), base);
-        fresh.clear();
-        log.atInfo()
-                .addKeyValue("revision", base)
-                .addKeyValue("current", current)
-                .log("watch caches loaded");
-        return base;
     }
 
     private static Revision max(Revision one, Revision other) {
         return one.isAfter(other) ? one : other;
     }
 
-    private static void replace(
-            Map<String, WatchCache> caches,
-            Map<String, List<WatchCache.Loaded>> state,
-            Revision base) {
-        caches.forEach(
-                (prefix, cache) -> cache.replace(state.getOrDefault(prefix, List.of()), base));
-    }
-
-    /** Fills the caches that have just been named, as of a revision. */
-    private void fillFresh(Revision at) {
-        for (var cache : fresh) {
-            String prefix = StorageKeys.prefix(cache.resource());
-            if (followed.get(prefix) != cache) {
-                continue;
+    /** Goes on filling caches until about so many bytes are read, or the watch has to catch up. */
+    private void fill(long bytesMax) {
+        long bytes = 0;
+        for (var next = nextFill(); next.isPresent() && bytes < bytesMax; next = nextFill()) {
+            var fill = next.get();
+            if (fill.hasUnread()) {
+                bytes += fill.readPage(store, position);
             }
-            var state =
-                    readAll(KeyRange.prefix(Bytes.utf8(prefix)), at)
-                            .orElseThrow(
-                                    () ->
-                                            new StoreException.Unavailable(
-                                                    "the store compacted while a cache was filled"));
-            cache.replace(state.getOrDefault(prefix, List.of()), at);
-        }
-        fresh.clear();
-    }
-
-    private Optional<Map<String, List<WatchCache.Loaded>>> readAll(KeyRange whole, Revision at) {
-        var state = new HashMap<String, List<WatchCache.Loaded>>();
-        var range = whole;
-        while (true) {
-            switch (store.range(RangeRequest.of(range).at(at).withLimit(PAGE).uncounted())) {
-                case RangeOutcome.Found found -> {
-                    for (var entry : found.entries()) {
-                        StorageKeys.split(entry.key())
-                                .ifPresent(
-                                        split ->
-                                                state.computeIfAbsent(
-                                                                split.prefix(),
-                                                                _ -> new ArrayList<>())
-                                                        .add(
-                                                                new WatchCache.Loaded(
-                                                                        split.rest(), entry)));
-                    }
-                    if (!found.more()) {
-                        return Optional.of(state);
-                    }
-                    range = new KeyRange(found.entries().getLast().key().next(), whole.end());
-                }
-                case RangeOutcome.Compacted _, RangeOutcome.Future _ -> {
-                    return Optional.empty();
-                }
-            }
-        }
-    }
-
-    private void follow(Revision base) throws InterruptedException {
-        var current = store.currentRevision();
-        try (var opened = store.watch(OBJECTS, base.next())) {
-            if (!takeWatch(opened)) {
+            if (fill.isAheadOf(position)) {
                 return;
             }
-            while (true) {
-                switch (opened.poll(POLL_LIMIT)) {
-                    case Watch.Events(var events, var upTo) -> {
-                        dispatch(events);
-                        fillFresh(upTo);
+            if (!fill.hasUnread()) {
+                fills.remove(fill.cache());
+                fill.publish(position);
+            }
+        }
+    }
+
+    /** A fill that can go on without waiting for the watch. */
+    private Optional<CacheFill> nextFill() {
+        for (var fill : fills.values()) {
+            if (fill.hasUnread() || !fill.isAheadOf(position)) {
+                return Optional.of(fill);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void follow(Watch opened, Revision current) throws InterruptedException {
+        while (true) {
+            switch (opened.poll(nextFill().isPresent() ? Duration.ZERO : POLL_LIMIT)) {
+                case Watch.Events(var events, var upTo) -> {
+                    dispatch(events);
+                    position = max(position, upTo);
+                    fill(FILL_STEP_BYTES);
+                    memory.recount(all, fills.values());
+                    if (fills.isEmpty()) {
                         advance(upTo, current);
                     }
-                    case Watch.Compacted(var first) -> {
-                        floor = max(floor, first);
-                        report("the store compacted to " + first + " before the cache read it");
-                        log.atWarn().addKeyValue("floor", first).log("watch cache reads anew");
-                        return;
+                }
+
+                case Watch.Compacted(var first) -> {
+                    floor = max(floor, first);
+                    compactedWatches++;
+                    report("the store compacted to " + first + " before the cache read it");
+                    return;
+                }
+                case Watch.Closed() -> {
+                    if (!isClosed()) {
+                        report("the store closed the watch");
+                        pause();
                     }
-                    case Watch.Closed() -> {
-                        if (!isClosed()) {
-                            report("the store closed the watch");
-                            pause();
-                        }
-                        return;
-                    }
+                    return;
                 }
             }
         }
@@ -312,7 +291,15 @@ public final class CacheFeed implements AutoCloseable {
                                 }
                             });
         }
-        byCache.forEach(WatchCache::apply);
+        byCache.forEach(
+                (cache, changes) -> {
+                    var fill = fills.get(cache);
+                    if (fill != null) {
+                        fill.apply(changes);
+                    } else {
+                        cache.apply(changes);
+                    }
+                });
     }
 
     /** Null for what nobody serves. */
@@ -327,7 +314,8 @@ public final class CacheFeed implements AutoCloseable {
             if (upTo.isAfter(progress)) {
                 progress = upTo;
             }
-            if (!startedAt.isAfter(progress)) {
+            if (!startedAt.isAfter(progress) && trouble.isPresent()) {
+                log.atInfo().addKeyValue("revision", progress).log("watch caches loaded");
                 loaded = true;
                 trouble = Optional.empty();
             }
@@ -338,6 +326,9 @@ public final class CacheFeed implements AutoCloseable {
     }
 
     private void report(String reason) {
+        if (!reasonNotReady().equals(Optional.of(reason)) && !isClosed()) {
+            log.atWarn().addKeyValue("reason", reason).log("watch cache is not ready");
+        }
         lock.lock();
         try {
             trouble = Optional.of(reason);

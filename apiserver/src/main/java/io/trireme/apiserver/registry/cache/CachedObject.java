@@ -9,22 +9,37 @@ import java.util.Map;
  *
  * @param path namespace and name, or the name alone: the object's part of its key
  * @param fields selectable fields by selector name; an absent value is the empty string
+ * @param costBytes the estimated heap that the object takes in this process apart from its body:
+ *     this record, and the decoded copies that informers and other readers keep
  */
 public record CachedObject(
         String path,
-        StoredJson json,
+        ObjectBody body,
         Revision revision,
         String namespace,
         String name,
         Map<String, String> labels,
-        Map<String, String> fields) {
+        Map<String, String> fields,
+        int costBytes) {
 
     /** The same with other selectable fields. */
     public CachedObject withFields(Map<String, String> others) {
-        return new CachedObject(path, json, revision, namespace, name, labels, others);
+        return new CachedObject(path, body, revision, namespace, name, labels, others, costBytes);
     }
 
-    int sizeBytes() {
-        return json.bytes().length;
+    CachedObject withBody(ObjectBody other) {
+        return new CachedObject(path, other, revision, namespace, name, labels, fields, costBytes);
+    }
+
+    /** The size of the body if it is on the heap, else zero. */
+    int heldBodyBytes() {
+        return body instanceof StoredJson json ? json.sizeBytes() : 0;
+    }
+
+    /** The approximate heap that an event keeps alive by referring to this version. */
+    int retainedBytes() {
+        return body instanceof StoredJson
+                ? body.sizeBytes()
+                : Math.min(body.sizeBytes(), costBytes);
     }
 }

@@ -19,8 +19,6 @@ public final class Encodings {
     /** Watchers take events soon. The last one made stays however large it is. */
     static final int EVENT_BYTES_MAX = 8 << 20;
 
-    private static final int HEAP_SHARE = 8;
-
     /** What it costs to find an object's encoding, about. */
     private static final int ENTRY_BYTES = 128;
 
@@ -37,11 +35,6 @@ public final class Encodings {
      */
     Encodings(long bytesMax) {
         this.bytesMax = bytesMax;
-    }
-
-    /** At most an eighth of the heap. */
-    public static Encodings ofHeap() {
-        return new Encodings(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     }
 
     private record OfEvent(CacheEvent event, Object form, int sizeBytes) {}

@@ -41,15 +41,31 @@ final class EventRing {
     void append(CacheEvent event) {
         bytes += event.sizeBytes();
         while (end - begin == EVENTS_MAX || (bytes > BYTES_MAX && end > begin)) {
-            var oldest = get(begin);
-            events[place(begin++)] = null;
-            bytes -= oldest.sizeBytes();
-            horizon = oldest.revision();
+            dropOldest();
         }
+
         if (end - begin == events.length) {
             grow();
         }
         events[place(end++)] = event;
+    }
+
+    private void dropOldest() {
+        var oldest = get(begin);
+        events[place(begin++)] = null;
+        bytes -= oldest.sizeBytes();
+        horizon = oldest.revision();
+    }
+
+    long sizeBytes() {
+        return bytes;
+    }
+
+    /** Drops the oldest events until the rest fit a size, or only the newest is left. */
+    void shrinkTo(long bytesMax) {
+        while (bytes > bytesMax && end - begin > 1) {
+            dropOldest();
+        }
     }
 
     private void grow() {

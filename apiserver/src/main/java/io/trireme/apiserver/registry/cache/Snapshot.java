@@ -14,10 +14,20 @@ public final class Snapshot {
 
     private final Revision revision;
 
-    private Snapshot(ObjectTree objects, Optional<ObjectTree> groups, Revision revision) {
+    private final long costBytes;
+    private final long heldBodyBytes;
+
+    private Snapshot(
+            ObjectTree objects,
+            Optional<ObjectTree> groups,
+            Revision revision,
+            long costBytes,
+            long heldBodyBytes) {
         this.objects = objects;
         this.groups = groups;
         this.revision = revision;
+        this.costBytes = costBytes;
+        this.heldBodyBytes = heldBodyBytes;
     }
 
     /**
@@ -27,7 +37,9 @@ public final class Snapshot {
         return new Snapshot(
                 ObjectTree.by(_ -> ""),
                 groupField.map(field -> ObjectTree.by(object -> group(object, field))),
-                Revision.ZERO);
+                Revision.ZERO,
+                0,
+                0);
     }
 
     static String group(CachedObject object, String field) {
@@ -39,16 +51,33 @@ public final class Snapshot {
         return new Snapshot(
                 objects.with(object),
                 groups.map(tree -> before.map(tree::without).orElse(tree).with(object)),
-                revision);
+                revision,
+                costBytes + object.costBytes() - before.map(CachedObject::costBytes).orElse(0),
+                heldBodyBytes
+                        + object.heldBodyBytes()
+                        - before.map(CachedObject::heldBodyBytes).orElse(0));
     }
 
     Snapshot without(CachedObject object) {
         return new Snapshot(
-                objects.without(object), groups.map(tree -> tree.without(object)), revision);
+                objects.without(object),
+                groups.map(tree -> tree.without(object)),
+                revision,
+                costBytes - object.costBytes(),
+                heldBodyBytes - object.heldBodyBytes());
     }
 
     Snapshot at(Revision other) {
-        return new Snapshot(objects, groups, other);
+        return new Snapshot(objects, groups, other, costBytes, heldBodyBytes);
+    }
+
+    /** The sum of the objects' {@link CachedObject#costBytes}. */
+    public long costBytes() {
+        return costBytes;
+    }
+
+    long heldBodyBytes() {
+        return heldBodyBytes;
     }
 
     /** The last change that the snapshot holds. */

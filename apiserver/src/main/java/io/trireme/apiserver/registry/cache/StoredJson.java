@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * An object as stored: canonical JSON that begins with kind, apiVersion and metadata, and lacks the
@@ -15,7 +16,7 @@ import java.util.Arrays;
  * @param versionAt where the resourceVersion goes in
  */
 @SuppressWarnings("ArrayRecordComponent") // shared by all readers, never compared
-public record StoredJson(byte[] bytes, int metadataAt, int versionAt) {
+public record StoredJson(byte[] bytes, int metadataAt, int versionAt) implements ObjectBody {
     private static final byte[] METADATA = "\"metadata\":{".getBytes(UTF_8);
     private static final byte[] NOTHING = {};
     private static final byte[] UID = "\"uid\":\"".getBytes(UTF_8);
@@ -35,6 +36,16 @@ public record StoredJson(byte[] bytes, int metadataAt, int versionAt) {
             end++;
         }
         return new StoredJson(bytes, metadata, end + 1);
+    }
+
+    @Override
+    public int sizeBytes() {
+        return bytes.length;
+    }
+
+    @Override
+    public Optional<StoredJson> find() {
+        return Optional.of(this);
     }
 
     /** The object as a client sees it; a version of 0 is left out (a dry run has none). */

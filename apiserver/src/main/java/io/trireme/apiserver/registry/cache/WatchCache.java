@@ -1,6 +1,7 @@
 package io.trireme.apiserver.registry.cache;
 
 import io.trireme.api.GroupResource;
+import io.trireme.store.Bytes;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
 import io.trireme.store.WatchEvent;
@@ -31,15 +32,15 @@ public final class WatchCache {
     private boolean closed;
 
     private final Crowds crowds = new Crowds();
-    private final Encodings encodings;
+    private final CacheMemory memory;
 
     /**
-     * @param encodings what all caches of a server share
+     * @param memory shared by all caches of a server
      */
-    public WatchCache(GroupResource resource, ObjectIndexer indexer, Encodings encodings) {
+    public WatchCache(GroupResource resource, ObjectIndexer indexer, CacheMemory memory) {
         this.resource = resource;
         this.indexer = indexer;
-        this.encodings = encodings;
+        this.memory = memory;
         present = Snapshot.empty(indexer.groupField());
     }
 
@@ -58,8 +59,17 @@ public final class WatchCache {
         return () -> listeners.remove(action);
     }
 
-    public Encodings encodings() {
-        return encodings;
+    public CacheMemory memory() {
+        return memory;
+    }
+
+    /** The {@link CachedObject#costBytes} that an object of this resource would have. */
+    public int costOf(byte[] json) {
+        return indexer.index(
+                        "",
+                        new KeyValue(
+                                Bytes.EMPTY, Bytes.wrap(json), Revision.ZERO, Revision.ZERO, 0))
+                .costBytes();
     }
 
     public Snapshot snapshot() {
@@ -186,7 +196,7 @@ public final class WatchCache {
         for (var change : changes) {
             indexed.add(
                     change.event() instanceof WatchEvent.Put put
-                            ? Optional.of(indexer.index(change.path(), put.entry()))
+                            ? Optional.of(index(change.path(), put.entry()))
                             : Optional.empty());
         }
         lock.lock();
@@ -202,21 +212,50 @@ public final class WatchCache {
         listeners.forEach(Runnable::run);
     }
 
+    /** An entry of the store as this cache keeps it. */
+    CachedObject index(String path, KeyValue entry) {
+        return memory.retained(indexer.index(path, entry), entry);
+    }
+
+    /** The feed's thread only: as the only writer of the events it needs no lock. */
+    long eventBytes() {
+        return events.sizeBytes();
+    }
+
+    /** Drops the oldest eighth of the events, and returns how many bytes that freed. */
+    long dropOldestEvents() {
+        lock.lock();
+        try {
+            long before = events.sizeBytes();
+            events.shrinkTo(before / 8 * 7);
+            return before - events.sizeBytes();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** A change of the store with the object's part of its key. */
     record Change(String path, WatchEvent event) {}
 
     private Snapshot apply(Snapshot state, Change change, Optional<CachedObject> object) {
         var revision = change.event().revision();
         var before = state.find(change.path());
+        if (object.isEmpty() && before.isPresent() && before.get().body() instanceof BodyInStore) {
+            change.event().previous().ifPresent(memory.bodies()::remember);
+        }
         if (object.isPresent()) {
             var type = before.isPresent() ? CacheEvent.Type.MODIFIED : CacheEvent.Type.ADDED;
-            append(new CacheEvent(type, object.get(), before, revision, encodings));
+            append(new CacheEvent(type, object.get(), before, revision, memory.encodings()));
             return state.with(object.get()).at(revision);
         }
         if (before.isPresent()) {
             append(
                     new CacheEvent(
-                            CacheEvent.Type.DELETED, before.get(), before, revision, encodings));
+                            CacheEvent.Type.DELETED,
+                            before.get(),
+                            before,
+                            revision,
+                            memory.encodings()));
             return state.without(before.get()).at(revision);
         }
         return state.at(revision);
@@ -252,11 +291,8 @@ public final class WatchCache {
     }
 
     /** Starts anew from a state of the store; watchers of before are overtaken. */
-    void replace(List<Loaded> state, Revision revision) {
-        var next = Snapshot.empty(groupField());
-        for (var one : state) {
-            next = next.with(indexer.index(one.path(), one.entry()));
-        }
+    void replace(Snapshot next, Revision revision) {
+
         lock.lock();
         try {
             present = next.at(revision);
@@ -279,7 +315,4 @@ public final class WatchCache {
             lock.unlock();
         }
     }
-
-    /** An entry of the store with the object's part of its key. */
-    record Loaded(String path, KeyValue entry) {}
 }

@@ -171,7 +171,7 @@ public final class CustomResources {
         if (goesOn) {
             return before.cache();
         }
-        var cache = new WatchCache(definition.groupResource(), index, definitions.encodings());
+        var cache = new WatchCache(definition.groupResource(), index, definitions.memory());
         var _ = cache.onChange(this::objectsChanged);
         return cache;
     }

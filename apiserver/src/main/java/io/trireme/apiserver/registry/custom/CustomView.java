@@ -156,15 +156,18 @@ final class CustomView implements ObjectView, ObjectVersions {
                 IntStream.range(0, objects.size())
                         .filter(i -> asked.keySet().stream().anyMatch(untoldOf(objects.get(i))))
                         .toArray();
-        var trees = Arrays.stream(places).mapToObj(i -> StoredObject.of(objects.get(i)).tree());
-        var served = servedAll(trees.toList());
+        var stored = Arrays.stream(places).mapToObj(i -> StoredObject.of(objects.get(i))).toList();
         var indexed = new ArrayList<>(objects);
-        for (int i = 0; i < places.length; i++) {
-            var object = objects.get(places[i]);
-            var tree = served.get(i);
-            var fields = new TreeMap<>(object.fields());
-            asked.forEach((field, path) -> fields.put(field, FieldIndex.value(tree, field, path)));
-            indexed.set(places[i], object.withFields(fields));
+        int next = 0;
+        while (next < places.length) {
+            var batch = stored.subList(next, StoredObject.batchEnd(stored, next));
+            for (var tree : servedAll(batch.stream().map(StoredObject::tree).toList())) {
+                int place = places[next++];
+                var fields = new TreeMap<>(objects.get(place).fields());
+                asked.forEach(
+                        (field, path) -> fields.put(field, FieldIndex.value(tree, field, path)));
+                indexed.set(place, objects.get(place).withFields(fields));
+            }
         }
         return indexed;
     }

@@ -2,14 +2,13 @@ package io.trireme.apiserver.registry.object;
 
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.apiserver.registry.cache.StorePages;
 import io.trireme.store.Bytes;
 import io.trireme.store.Compare;
 import io.trireme.store.KeyRange;
 import io.trireme.store.LeaseId;
 import io.trireme.store.Operation;
 import io.trireme.store.PutOptions;
-import io.trireme.store.RangeOutcome;
-import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.Transaction;
@@ -44,12 +43,9 @@ public final class ObjectStorage {
 
     /** All of a range that holds few; linearizable. */
     public List<StoredObject> read(KeyRange range) {
-        return switch (store.range(RangeRequest.of(range))) {
-            case RangeOutcome.Found found ->
-                    found.entries().stream().map(StoredObject::of).toList();
-            case RangeOutcome.Compacted _, RangeOutcome.Future _ ->
-                    throw new IllegalStateException("a read of the present named a revision");
-        };
+        var objects = new ArrayList<StoredObject>();
+        StorePages.forEach(store, range, entry -> objects.add(StoredObject.of(entry)));
+        return objects;
     }
 
     /** What a write did. */

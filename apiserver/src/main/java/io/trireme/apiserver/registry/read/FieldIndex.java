@@ -34,7 +34,9 @@ public final class FieldIndex implements ObjectIndexer {
             List.of(
                     List.of("metadata", "namespace"),
                     List.of("metadata", "name"),
-                    List.of("metadata", "labels"));
+                    List.of("metadata", "labels"),
+                    List.of("metadata", "ownerReferences"),
+                    List.of("metadata", "finalizers"));
 
     private static final String SOURCE = "source";
 
@@ -47,16 +49,19 @@ public final class FieldIndex implements ObjectIndexer {
     private final Map<String, List<String>> selectable;
     private final Optional<String> groupField;
     private final SelectedFields read;
+    private final HeapCost cost;
 
     public FieldIndex(ResourceDefinition definition) {
-        this(definition.selectableFields(), Optional.of(NODE));
+        this(definition.selectableFields(), Optional.of(NODE), HeapCost.of(definition));
     }
 
     /**
      * @param groupField is one if it is selectable
      */
-    private FieldIndex(Map<String, List<String>> selectable, Optional<String> groupField) {
+    private FieldIndex(
+            Map<String, List<String>> selectable, Optional<String> groupField, HeapCost cost) {
         this.selectable = selectable;
+        this.cost = cost;
         this.groupField = groupField.filter(selectable::containsKey);
         var paths = new ArrayList<>(selectable.values());
         paths.addAll(METADATA);
@@ -70,7 +75,7 @@ public final class FieldIndex implements ObjectIndexer {
     public static FieldIndex of(List<CustomVersion> versions) {
         var fields = new TreeMap<String, List<String>>();
         versions.forEach(version -> fields.putAll(version.definition().selectableFields()));
-        return new FieldIndex(fields, Optional.empty());
+        return new FieldIndex(fields, Optional.empty(), HeapCost.METADATA);
     }
 
     /** Whether both read the same fields. */
@@ -86,7 +91,8 @@ public final class FieldIndex implements ObjectIndexer {
     @Override
     public CachedObject index(String path, KeyValue entry) {
         byte[] bytes = entry.value().array();
-        var tree = read.read(WithoutManagedFields.ofObject(bytes));
+        byte[] unmanaged = WithoutManagedFields.ofObject(bytes);
+        var tree = read.read(unmanaged);
         var meta = tree.path("metadata");
         var labels = new HashMap<String, String>();
         for (var label : meta.path("labels").properties()) {
@@ -109,7 +115,8 @@ public final class FieldIndex implements ObjectIndexer {
                 name,
                 // Smaller than any other map, by half.
                 Map.copyOf(labels),
-                Map.copyOf(fields));
+                Map.copyOf(fields),
+                cost.bytes(unmanaged, meta, fields));
     }
 
     /** What a selector compares; the empty string if there is nothing. */

@@ -25,7 +25,10 @@ record KeptForm(ReplyForm.Shape shape, ResourceDefinition definition) {
             return encoder.get();
         }
         var form = new KeptForm(shape, resource.definition());
-        return resource.cache().encodings().of(form, object.path(), object.revision(), encoder);
+        return resource.cache()
+                .memory()
+                .encodings()
+                .of(form, object.path(), object.revision(), encoder);
     }
 
     /** A definition is large, and another one when it has changed. */

@@ -4,6 +4,7 @@ import io.trireme.api.text.GoText;
 import io.trireme.apiserver.registry.cache.CacheFeed;
 import io.trireme.apiserver.registry.cache.CachedObject;
 import io.trireme.apiserver.registry.cache.StorageKeys;
+import io.trireme.apiserver.registry.cache.StorePages;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
@@ -31,7 +32,10 @@ public final class Listing {
     /** How long a list waits for a cache that lags, or for a revision of the future. */
     static final Duration WAIT_MAX = Duration.ofSeconds(3);
 
-    private static final int PAGE = 500;
+    /**
+     * How much of what it reads from the store one list keeps; the rest is read again when sent.
+     */
+    private static final long HELD_BYTES_MAX = 1 << 20;
 
     /** As the store understands it. */
     private static final Revision PRESENT = Revision.ZERO;
@@ -54,7 +58,36 @@ public final class Listing {
             List<StoredObject> objects,
             Revision revision,
             Optional<ContinueToken> next,
-            OptionalLong remaining) {}
+            OptionalLong remaining) {
+        /** The number of leading objects up to the one that brings them to a size. */
+        public int countWithin(long bytes) {
+            return StoredObject.batchEnd(objects, 0, bytes);
+        }
+
+        public Page with(List<StoredObject> others) {
+            return new Page(others, revision, next, remaining);
+        }
+    }
+
+    /**
+     * As {@link #list(Resource, ListOptions)}; a list with a limit also ends its page with the
+     * object that brings it to a size.
+     */
+    public Page list(Resource resource, ListOptions options, long pageBytes)
+            throws InterruptedException {
+        var page = list(resource, options);
+        int count = page.countWithin(pageBytes);
+        if (options.limit() == 0 || count == page.objects().size()) {
+            return page;
+        }
+        String last = below(page.objects().get(count - 1).path(), options.selection());
+        var next = new ContinueToken(page.revision().value(), "/" + last + "\0");
+        return new Page(
+                page.objects().subList(0, count),
+                page.revision(),
+                Optional.of(next),
+                OptionalLong.empty());
+    }
 
     public Page list(Resource resource, ListOptions options) throws InterruptedException {
         Optional<Long> version;
@@ -162,7 +195,7 @@ public final class Listing {
             String start) {
         var selection = options.selection();
         var candidates = selection.candidates(part);
-        var found = new ArrayList<StoredObject>();
+        var found = new ArrayList<CachedObject>();
         var last = "";
         int index = -1;
         for (var candidate : candidates) {
@@ -174,7 +207,7 @@ public final class Listing {
             }
             if (limited && found.size() == options.limit()) {
                 return new Page(
-                        found,
+                        new CachedObjects(found),
                         revision,
                         Optional.of(
                                 new ContinueToken(
@@ -183,10 +216,10 @@ public final class Listing {
                                 ? OptionalLong.of(candidates.size() - index)
                                 : OptionalLong.empty());
             }
-            found.add(StoredObject.of(candidate));
+            found.add(candidate);
             last = candidate.path();
         }
-        return new Page(found, revision, Optional.empty(), OptionalLong.empty());
+        return new Page(new CachedObjects(found), revision, Optional.empty(), OptionalLong.empty());
     }
 
     /** A path without the namespace that the list is about. */
@@ -209,10 +242,19 @@ public final class Listing {
         // Only a page of everything says how much follows it.
         boolean counted = options.limit() > 0 && selection.everything();
         var at = asked;
+        long bytes = 0;
         while (true) {
-            int chunk = counted ? (int) Math.min(PAGE, options.limit() - found.size()) : PAGE;
-            var request = RangeRequest.of(range).at(at).withLimit(chunk);
-            var read = read(counted ? request : request.uncounted());
+            var request = StorePages.first(range).at(at);
+            var read =
+                    read(
+                            counted
+                                    ? request.withLimit(
+                                            (int)
+                                                    Math.min(
+                                                            StorePages.ENTRIES_MAX,
+                                                            options.limit() - found.size()))
+                                    : request.uncounted());
+
             if (read.isEmpty()) {
                 return fromMemory(resource, options, at, start, continued);
             }
@@ -227,7 +269,8 @@ public final class Listing {
                 index++;
                 String path = path(entry, prefixLength);
                 if (selection.everything() || matching.contains(path)) {
-                    found.add(StoredObject.listed(entry, path));
+                    bytes += entry.sizeBytes();
+                    found.add(listed(resource, path, entry, bytes <= HELD_BYTES_MAX));
                 }
                 boolean full = options.limit() > 0 && found.size() == options.limit();
                 boolean last = index == answer.entries().size() && !answer.more();
@@ -248,6 +291,21 @@ public final class Listing {
             }
             range = new KeyRange(answer.entries().getLast().key().next(), whole.end());
         }
+    }
+
+    /** An entry of the store as an item of a list; it shares the cache's body where it can. */
+    private static StoredObject listed(
+            Resource resource, String path, KeyValue entry, boolean hold) {
+        var cached = resource.cache().find(path);
+        if (cached.isPresent() && cached.get().revision().equals(entry.modified())) {
+            return StoredObject.of(cached.get());
+        }
+        return hold
+                ? StoredObject.listed(entry, path)
+                : new StoredObject(
+                        resource.cache().memory().bodies().reference(entry),
+                        entry.modified(),
+                        path);
     }
 
     /** The paths of those that are selected. */

@@ -72,7 +72,7 @@ public final class Renderer {
     }
 
     /** An object in protobuf, without its kind. */
-    private byte[] content(ReplyForm form, StoredObject object) {
+    byte[] content(ReplyForm form, StoredObject object) {
         return KeptForm.of(
                 resource,
                 form.shape(),
@@ -139,11 +139,16 @@ public final class Renderer {
      */
     byte[] listHead(ReplyForm form, ObjectNode metadata) {
         String text = new String(Json.write(listTree(form, metadata)), UTF_8);
-        String list = form.shape() == ReplyForm.Shape.TABLE ? "rows" : "items";
+        String list = itemsField(form);
         return (text.substring(0, text.length() - 1) + ",\"" + list + "\":[").getBytes(UTF_8);
     }
 
-    private ObjectNode listTree(ReplyForm form, ObjectNode metadata) {
+    static String itemsField(ReplyForm form) {
+        return form.shape() == ReplyForm.Shape.TABLE ? "rows" : "items";
+    }
+
+    /** A list without its items. */
+    ObjectNode listTree(ReplyForm form, ObjectNode metadata) {
         var head = JsonNodeFactory.instance.objectNode();
         switch (form.shape()) {
             case OBJECT -> {
@@ -168,7 +173,7 @@ public final class Renderer {
     /** A whole list of objects that are not stored, so that it has no version. */
     public ObjectNode list(ReplyForm form, List<ObjectNode> objects) {
         var list = listTree(form, JsonNodeFactory.instance.objectNode());
-        var items = list.putArray(form.shape() == ReplyForm.Shape.TABLE ? "rows" : "items");
+        var items = list.putArray(itemsField(form));
         objects.forEach(object -> items.add(item(form, object)));
         return list;
     }
@@ -189,14 +194,6 @@ public final class Renderer {
     /** As in Kubernetes: only the lists of custom resources do. */
     private boolean itemsSayTheirKind() {
         return resource.definition().custom().isPresent();
-    }
-
-    /** A whole list in protobuf. */
-    ProtobufForms.ListBody protobufList(
-            ReplyForm form, ObjectNode metadata, List<StoredObject> objects) {
-        return new ProtobufForms.ListBody(
-                listTree(form, metadata),
-                objects.stream().map(object -> content(form, object)).toList());
     }
 
     /** Appends an item of a list. What is stored as it is served is copied, not read. */
@@ -256,7 +253,7 @@ public final class Renderer {
 
     /** A watch's line for an event; the object carries the event's revision. */
     byte[] event(ReplyForm form, CacheEvent.Type type, StoredObject object, boolean withColumns) {
-        var out = new ByteArrayOutputStream(object.json().bytes().length + 96);
+        var out = new ByteArrayOutputStream(object.body().sizeBytes() + 96);
         appendEvent(form, type, object, withColumns, out);
         return out.toByteArray();
     }

@@ -8,15 +8,16 @@ import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.YamlText;
 import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.ObjectMeta;
-import io.trireme.apiserver.registry.object.ObjectView;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.object.Warnings;
+import io.trireme.store.Bytes;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /** Makes replies of rendered objects. */
@@ -24,12 +25,12 @@ public final class Replies {
     /** A list longer than this is sent while it is written. */
     private static final int WHOLE_BYTES_MAX = 128 << 10;
 
-    private static final int CHUNK_BYTES = 64 << 10;
-
     private final Clock clock;
+    private final ReplyMemory memory;
 
-    public Replies(Clock clock) {
+    public Replies(Clock clock, ReplyMemory memory) {
         this.clock = clock;
+        this.memory = memory;
     }
 
     public ApiReply object(
@@ -39,6 +40,35 @@ public final class Replies {
         return whole(status, form, body, warnings);
     }
 
+    /**
+     * The response to a GET. A large object is not held while the response waits for memory: it is
+     * read again when it can be sent.
+     *
+     * @param key where the store holds the object
+     */
+    public ApiReply found(Resource resource, ReplyForm form, Bytes key, StoredObject object) {
+        if (object.body().sizeBytes() <= WHOLE_BYTES_MAX || resource.view().remote()) {
+            return object(200, resource, form, object, new Warnings());
+        }
+        form.requireFor(resource, false);
+        var body =
+                resource.cache().memory().bodies().reference(key, object.revision(), object.json());
+        var large = new StoredObject(body, object.revision());
+        return new ApiReply.Streaming(
+                200,
+                contentType(form),
+                sink -> {
+                    var out = new ReplyBuffer(sink, memory);
+                    out.appendShared(
+                            large,
+                            () ->
+                                    finished(
+                                            form,
+                                            new Renderer(resource, clock).object(form, large)));
+                    out.send();
+                });
+    }
+
     /** A tree that is no object of the resource: a Scale, a Status. */
     public ApiReply tree(int status, ReplyForm form, ObjectNode tree, Warnings warnings) {
         boolean protobuf = form.syntax() == ReplyForm.Syntax.PROTOBUF;
@@ -46,63 +76,25 @@ public final class Replies {
         return whole(status, form, body, warnings);
     }
 
-    public ApiReply list(Resource resource, ReplyForm form, Listing.Page page) {
+    public ApiReply list(Resource resource, ReplyForm form, Listing.Page page)
+            throws InterruptedException {
         form.requireFor(resource, true);
-        if (resource.view().remote()) {
-            // Before the reply begins, so that a failure can still be told.
-            var objects = StoredObject.served(page.objects(), resource.view());
-            return list(
-                    resource.withView(ObjectView.IDENTITY),
-                    form,
-                    new Listing.Page(objects, page.revision(), page.next(), page.remaining()));
+        var objects = new ServedObjects(resource, page.objects(), memory);
+        var writer = new ListWriter(form, metadata(resource, form, page), objects, clock, memory);
+        if (form.syntax() == ReplyForm.Syntax.PROTOBUF || !isShort(page)) {
+            return new ApiReply.Streaming(200, contentType(form), writer::writeTo);
         }
-        var renderer = new Renderer(resource, clock);
-        if (form.syntax() == ReplyForm.Syntax.PROTOBUF) {
-            var list = renderer.protobufList(form, metadata(resource, form, page), page.objects());
-            return new ApiReply.Streaming(200, contentType(form), list.writer());
+        try {
+            return whole(200, form, writer.json(), new Warnings());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        byte[] head = renderer.listHead(form, metadata(resource, form, page));
-        if (form.syntax() == ReplyForm.Syntax.YAML || isShort(page)) {
-            var out = new ByteArrayOutputStream();
-            out.writeBytes(head);
-            boolean first = true;
-            for (var object : page.objects()) {
-                if (!first) {
-                    out.write(',');
-                }
-                first = false;
-                renderer.appendItem(form, object, out);
-            }
-            out.writeBytes(renderer.listTail());
-            return whole(200, form, out.toByteArray(), new Warnings());
-        }
-        return new ApiReply.Streaming(
-                200,
-                contentType(form),
-                client -> {
-                    var sink = form.pretty() ? new IndentingSink(client) : client;
-                    var out = new SinkBuffer(CHUNK_BYTES + 4096);
-                    out.writeBytes(head);
-                    boolean first = true;
-                    for (var object : page.objects()) {
-                        if (!first) {
-                            out.write(',');
-                        }
-                        first = false;
-                        renderer.appendItem(form, object, out);
-                        if (out.size() >= CHUNK_BYTES) {
-                            out.moveTo(sink);
-                        }
-                    }
-                    out.writeBytes(renderer.listTail());
-                    out.moveTo(sink);
-                });
     }
 
     private static boolean isShort(Listing.Page page) {
         long bytes = 0;
         for (var object : page.objects()) {
-            bytes += object.json().bytes().length;
+            bytes += object.body().sizeBytes();
             if (bytes > WHOLE_BYTES_MAX) {
                 return false;
             }

@@ -7,13 +7,15 @@ import io.trireme.apiserver.registry.object.StoredObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What one watch sends of events, as its selection sees them. Watches that take the same events in
  * the same form share the bytes of all of them. Of one thread.
  */
 final class WatchLines {
-    private static final byte[] NOTHING = {};
+    /** The size of the objects whose events are encoded together. */
+    private static final int BATCH_BYTES_MAX = 256 << 10;
 
     private final Selection selection;
     private final ReplyForm form;
@@ -24,11 +26,6 @@ final class WatchLines {
         this.selection = selection;
         this.form = form;
         this.renderer = renderer;
-    }
-
-    /** Where lines go. */
-    interface Output {
-        void append(byte[] lines) throws IOException;
     }
 
     /** What makes two watchers' bytes of an event equal. */
@@ -48,51 +45,85 @@ final class WatchLines {
      *
      * @return the revision of the last event that was sent; 0 if there was none
      */
-    long send(List<CacheEvent> events, Output output) throws IOException {
-        // Where another process converts the objects, one may fail: those before it still go out.
-        if (events.size() > 1 && !columnsDue() && !selection.view().remote()) {
-            var last = events.getLast();
-            var several = new Several(events.size(), form, selection);
-            return send(last.encodedUpToHere(several, () -> lines(events)), last, output);
-        }
+    long send(List<CacheEvent> events, ReplyBuffer out) throws IOException, InterruptedException {
         long sent = 0;
-        for (var event : events) {
-            sent = Math.max(sent, send(line(event), event, output));
+        int from = 0;
+        while (from < events.size()) {
+            int end = batchEnd(events, from);
+            var last = events.get(end - 1);
+            boolean any =
+                    end - from == 1
+                            ? sendOne(last, out)
+                            : sendBatch(events.subList(from, end), out);
+            sent = any ? last.revision().value() : sent;
+            from = end;
         }
         return sent;
     }
 
-    private static long send(byte[] lines, CacheEvent last, Output output) throws IOException {
-        if (lines.length == 0) {
-            return 0;
+    /** Where the events end that are encoded together; a large one stands alone. */
+    private int batchEnd(List<CacheEvent> events, int from) {
+        // Where another process converts the objects, one may fail: those before it still go out.
+        if (columnsDue() || selection.view().remote()) {
+            return from + 1;
         }
-        output.append(lines);
-        return last.revision().value();
+        int end = from;
+        int bytes = 0;
+        while (end < events.size()
+                && bytes < BATCH_BYTES_MAX
+                && events.get(end).bodyBytes() <= ReplyBuffer.SMALL_BYTES_MAX) {
+            bytes += events.get(end++).bodyBytes();
+        }
+        return Math.max(end, from + 1);
+    }
+
+    private boolean sendOne(CacheEvent event, ReplyBuffer out)
+            throws IOException, InterruptedException {
+        var shown = shown(event);
+        if (shown.isPresent()) {
+            out.appendShared(shown.get().object(), () -> line(event, shown.get()));
+        }
+        return shown.isPresent();
+    }
+
+    private boolean sendBatch(List<CacheEvent> events, ReplyBuffer out) throws IOException {
+        var several = new Several(events.size(), form, selection);
+        byte[] lines = events.getLast().encodedUpToHere(several, () -> lines(events));
+        out.append(lines);
+        return lines.length > 0;
     }
 
     private byte[] lines(List<CacheEvent> events) {
         var lines = new ByteArrayOutputStream();
-        events.forEach(event -> lines.writeBytes(line(event)));
+        for (var event : events) {
+            shown(event).ifPresent(shown -> lines.writeBytes(line(event, shown)));
+        }
         return lines.toByteArray();
     }
 
+    /** An event as this watch reports it. */
+    private record Shown(CacheEvent.Type type, StoredObject object) {}
+
     /** For the selection an object may come or go though it is there before and after. */
-    private byte[] line(CacheEvent event) {
+    private Optional<Shown> shown(CacheEvent event) {
         boolean was = event.previous().map(selection::selects).orElse(false);
         boolean is = event.type() != CacheEvent.Type.DELETED && selection.selects(event.object());
         if (!was && !is) {
-            return NOTHING;
+            return Optional.empty();
         }
         var type =
                 is
                         ? was ? CacheEvent.Type.MODIFIED : CacheEvent.Type.ADDED
                         : CacheEvent.Type.DELETED;
-        var shown = is ? event.object() : event.previous().orElseThrow();
-        var object = new StoredObject(shown.json(), event.revision());
+        var object = is ? event.object() : event.previous().orElseThrow();
+        return Optional.of(new Shown(type, new StoredObject(object.body(), event.revision())));
+    }
+
+    private byte[] line(CacheEvent event, Shown shown) {
         boolean columns = wantsColumns();
         return event.encoded(
-                new Encoding(form, type, columns, selection.view()),
-                () -> renderer.event(form, type, object, columns));
+                new Encoding(form, shown.type(), columns, selection.view()),
+                () -> renderer.event(form, shown.type(), shown.object(), columns));
     }
 
     private boolean columnsDue() {

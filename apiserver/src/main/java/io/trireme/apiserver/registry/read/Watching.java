@@ -15,15 +15,14 @@ import io.trireme.apiserver.registry.cache.CachedObject;
 import io.trireme.apiserver.registry.cache.WatchCursor;
 import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.Failures;
-import io.trireme.apiserver.registry.object.ObjectView;
 import io.trireme.apiserver.registry.object.Resource;
-import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.store.Revision;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Serves watches from the watch cache, each on its request's own thread. */
 public final class Watching {
@@ -36,21 +35,20 @@ public final class Watching {
     /** How often a silent watch looks whether its client is still there. */
     private static final Duration POLL_LIMIT = Duration.ofSeconds(1);
 
-    private static final int CHUNK_BYTES = 64 << 10;
-
-    /**
-     * Fewer bytes are gathered with what follows. More go out as they are: a thousand watchers send
-     * the same array, and need no copy of it.
-     */
-    private static final int GATHERED_BYTES_MAX = 256;
-
     private final CacheFeed feed;
     private final Listing listing;
     private final Clock clock;
+    private final ReplyMemory memory;
     private final Counter terminated;
     private final Counter open;
 
-    public Watching(CacheFeed feed, Listing listing, Clock clock, MetricRegistry metrics) {
+    public Watching(
+            CacheFeed feed,
+            Listing listing,
+            Clock clock,
+            ReplyMemory memory,
+            MetricRegistry metrics) {
+        this.memory = memory;
         this.feed = feed;
         this.listing = listing;
         this.clock = clock;
@@ -85,7 +83,8 @@ public final class Watching {
             var at = opened.state().revision();
             start =
                     new Start(
-                            initialEvents ? opened.state().of(scope) : List.of(),
+                            new AtomicReference<>(
+                                    initialEvents ? opened.state().of(scope) : List.of()),
                             opened.cursor(),
                             at.isAfter(progress) ? at : progress);
         } else {
@@ -94,7 +93,7 @@ public final class Watching {
             if (cursor.isEmpty()) {
                 return tooOld(form, asked, resource.cache().horizon());
             }
-            start = new Start(List.of(), cursor.get(), asked);
+            start = new Start(new AtomicReference<>(List.of()), cursor.get(), asked);
         }
         var headers = contentType(form);
         return new ApiReply.Streaming(
@@ -133,10 +132,12 @@ public final class Watching {
     }
 
     /**
-     * @param initial the objects to begin with
+     * @param initial the objects to begin with; cleared once they are sent, since they keep an old
+     *     state of the cache alive
      * @param revision the revision of those, or after which the events begin
      */
-    private record Start(List<CachedObject> initial, WatchCursor cursor, Revision revision) {}
+    private record Start(
+            AtomicReference<List<CachedObject>> initial, WatchCursor cursor, Revision revision) {}
 
     private static ApiReply tooOld(ReplyForm form, Revision asked, Revision horizon) {
         var status =
@@ -171,10 +172,9 @@ public final class Watching {
         private final ReplyForm form;
         private final Start start;
         private final BodySink sink;
-        private final SinkBuffer buffer = new SinkBuffer();
+        private final ReplyBuffer out;
         private final Duration timeout;
         private long sentRevision;
-        private boolean flushed = true;
 
         Session(
                 Resource resource,
@@ -189,6 +189,7 @@ public final class Watching {
             this.form = form;
             this.start = start;
             this.sink = sink;
+            out = new ReplyBuffer(sink, memory);
             timeout =
                     options.timeout()
                             .orElseGet(
@@ -205,9 +206,10 @@ public final class Watching {
                 sendInitial();
                 follow();
             } catch (ApiStatusException e) {
-                // An object that cannot be shown (a conversion failed): its client begins anew.
-                append(Renderer.event(form, "ERROR", StatusObject.failure(e.status())));
-                flush();
+                // An object that cannot be shown (a conversion failed, its body is compacted): the
+                // client relists.
+                out.append(Renderer.event(form, "ERROR", StatusObject.failure(e.status())));
+                out.flush();
             } catch (InterruptedException e) {
                 if (sink.isOpen()) {
                     throw e;
@@ -218,26 +220,22 @@ public final class Watching {
             }
         }
 
-        private void sendInitial() throws IOException {
-            var objects =
-                    options.selection().candidates(start.initial()).stream()
+        private void sendInitial() throws IOException, InterruptedException {
+            var selected =
+                    options.selection().candidates(start.initial().getAndSet(List.of())).stream()
                             .filter(options.selection()::matches)
-                            .map(StoredObject::of)
                             .toList();
-            var first = renderer;
-            if (resource.view().remote()) {
-                objects = StoredObject.served(objects, resource.view());
-                first = new Renderer(resource.withView(ObjectView.IDENTITY), clock);
-            }
-            for (var object : objects) {
-                lines.appendInitial(object, first, buffer);
-                sendChunk();
-            }
+            var objects = new ServedObjects(resource, new CachedObjects(selected), memory);
+            var first = new Renderer(objects.resource(), clock);
+            objects.forEach(
+                    (object, _) ->
+                            out.append(object, bytes -> lines.appendInitial(object, first, bytes)));
+
             sentRevision = start.revision().value();
             if (options.sendInitialEvents().orElse(false) && options.allowBookmarks()) {
-                append(renderer.bookmark(form, sentRevision, true));
+                out.append(renderer.bookmark(form, sentRevision, true));
             }
-            flush();
+            out.flush();
             // A watch without events yet is open all the same: its client waits for the headers.
             sink.flush();
         }
@@ -266,47 +264,19 @@ public final class Watching {
                     terminated.inc();
                     return;
                 }
-                sentRevision = Math.max(sentRevision, lines.send(events.get(), this::append));
+                sentRevision = Math.max(sentRevision, lines.send(events.get(), out));
                 if (due && events.get().isEmpty()) {
                     sendBookmark(progress);
                     nextBookmark = nextBookmark(System.nanoTime(), end);
                 }
-                flush();
+                out.flush();
             }
         }
 
         private void sendBookmark(Revision progress) throws IOException {
             if (progress.value() > sentRevision) {
                 sentRevision = progress.value();
-                append(renderer.bookmark(form, sentRevision, false));
-            }
-        }
-
-        private void append(byte[] lines) throws IOException {
-            if (lines.length > GATHERED_BYTES_MAX && buffer.size() == 0) {
-                sink.write(lines);
-                flushed = false;
-                return;
-            }
-            buffer.writeBytes(lines);
-            sendChunk();
-        }
-
-        private void sendChunk() throws IOException {
-            if (buffer.size() >= CHUNK_BYTES) {
-                buffer.moveTo(sink);
-                flushed = false;
-            }
-        }
-
-        private void flush() throws IOException {
-            if (buffer.size() > 0) {
-                buffer.moveTo(sink);
-                flushed = false;
-            }
-            if (!flushed) {
-                sink.flush();
-                flushed = true;
+                out.append(renderer.bookmark(form, sentRevision, false));
             }
         }
     }

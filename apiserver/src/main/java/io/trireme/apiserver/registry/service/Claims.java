@@ -1,7 +1,6 @@
 package io.trireme.apiserver.registry.service;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.trireme.apiserver.registry.cache.StorePages;
 import io.trireme.apiserver.registry.object.Attached;
 import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.ObjectMeta;
@@ -18,7 +17,6 @@ import io.trireme.store.Store;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -59,24 +57,18 @@ final class Claims {
 
     /** Linearizable. */
     boolean isTaken(String claimed) {
-        return !entries(RangeRequest.of(key(claimed))).isEmpty();
+        return store.range(RangeRequest.of(key(claimed))) instanceof RangeOutcome.Found found
+                && !found.entries().isEmpty();
     }
 
     /** The keys that there are, by what they claim. */
     SortedMap<String, KeyValue> all() {
         var all = new TreeMap<String, KeyValue>();
-        for (var entry : entries(RangeRequest.of(KeyRange.prefix(Bytes.utf8(prefix))))) {
-            all.put(new String(entry.key().array(), UTF_8).substring(prefix.length()), entry);
-        }
+        StorePages.forEach(
+                store,
+                KeyRange.prefix(Bytes.utf8(prefix)),
+                entry -> all.put(entry.key().toUtf8().substring(prefix.length()), entry));
         return all;
-    }
-
-    private List<KeyValue> entries(RangeRequest request) {
-        return switch (store.range(request)) {
-            case RangeOutcome.Found found -> found.entries();
-            case RangeOutcome.Compacted _, RangeOutcome.Future _ ->
-                    throw new IllegalStateException("a read of the present named a revision");
-        };
     }
 
     /** What a Service that had some and has others now does to the keys. */

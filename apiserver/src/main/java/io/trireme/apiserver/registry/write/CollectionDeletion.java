@@ -1,8 +1,14 @@
 package io.trireme.apiserver.registry.write;
 
+import io.trireme.api.codec.Json;
 import io.trireme.api.status.ApiStatusException;
-import io.trireme.apiserver.registry.object.ObjectMeta;
+import io.trireme.apiserver.registry.cache.BodyInStore;
+import io.trireme.apiserver.registry.cache.BodyWithFallback;
+import io.trireme.apiserver.registry.cache.StoredJson;
+import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
+
+import tools.jackson.databind.node.JsonNodeFactory;
 
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -55,12 +61,12 @@ public final class CollectionDeletion {
         if (refused.get()) {
             return null;
         }
-        var tree = object.tree();
+        var identity = Identity.of(object);
         var one =
                 new WriteContext(
                         whole.resource(),
-                        ObjectMeta.namespace(tree),
-                        ObjectMeta.name(tree),
+                        identity.namespace(),
+                        identity.name(),
                         "",
                         whole.user(),
                         whole.options(),
@@ -73,6 +79,50 @@ public final class CollectionDeletion {
         } catch (RuntimeException e) {
             refused.set(true);
             throw e;
+        }
+    }
+
+    /**
+     * Deleted objects as items of the response. A full store compacts a deleted body at once; the
+     * item then has only the object's name and namespace.
+     */
+    public static List<StoredObject> readableAfterwards(
+            Resource resource, List<StoredObject> objects) {
+        return objects.stream()
+                .map(
+                        object ->
+                                object.body() instanceof BodyInStore stored
+                                        ? new StoredObject(
+                                                new BodyWithFallback(
+                                                        stored,
+                                                        () -> Identity.of(object).json(resource)),
+                                                object.revision())
+                                        : object)
+                .toList();
+    }
+
+    /** The namespace and name of a listed object, read from its path. */
+    private record Identity(String namespace, String name) {
+        static Identity of(StoredObject object) {
+            int slash = object.path().indexOf('/');
+            return new Identity(
+                    object.path().substring(0, Math.max(0, slash)),
+                    object.path().substring(slash + 1));
+        }
+
+        StoredJson json(Resource resource) {
+            var object =
+                    JsonNodeFactory.instance
+                            .objectNode()
+                            .put("kind", resource.kind())
+                            .put(
+                                    "apiVersion",
+                                    resource.definition().kind().groupVersion().toString());
+            var metadata = object.putObject("metadata").put("name", name);
+            if (!namespace.isEmpty()) {
+                metadata.put("namespace", namespace);
+            }
+            return StoredJson.of(Json.write(object));
         }
     }
 }

@@ -190,6 +190,7 @@ public final class Creation {
                         ? Optional.empty()
                         : Optional.of(StoredObject.of(object, Revision.ZERO));
             }
+            HeapQuota.admitCreate(context);
             byte[] json = Trees.stored(object);
             var unchanged = parents.unchanged(context, name, attempt > 0);
             switch (storage.put(

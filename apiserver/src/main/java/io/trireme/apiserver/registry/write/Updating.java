@@ -136,7 +136,9 @@ public final class Updating {
         if (context.dryRun()) {
             return new Step.Answer<>(new Updated(StoredObject.of(stored, live.revision()), false));
         }
-        return new Step.Write<>(() -> put(context, live, Trees.stored(stored), attached));
+        byte[] json = Trees.stored(stored);
+        HeapQuota.admitUpdate(context, live, json);
+        return new Step.Write<>(() -> put(context, live, json, attached));
     }
 
     private Optional<Updated> put(

@@ -66,8 +66,9 @@ final class WriteAttempts {
             throws InterruptedException {
         var resource = context.resource();
         var key = resource.key(context.namespace(), context.name());
-        boolean fresh = known.isEmpty();
-        var seen = fresh ? storage.read(key) : known;
+        var loaded = known.flatMap(StoredObject::findLoaded);
+        boolean fresh = loaded.isEmpty();
+        var seen = fresh ? storage.read(key) : loaded;
         for (int attempt = 0; seen.isPresent() && attempt < ATTEMPTS_MAX; attempt++) {
             var look = seen.get();
             var step = step(plan, look);

@@ -133,6 +133,11 @@ public record WriteContext(
                 true);
     }
 
+    /** Whether the server writes of its own accord. */
+    boolean isServersOwn() {
+        return user.equals(SERVER);
+    }
+
     public boolean dryRun() {
         return options.dryRun();
     }

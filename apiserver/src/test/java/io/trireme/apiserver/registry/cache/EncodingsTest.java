@@ -56,7 +56,8 @@ final class EncodingsTest {
 
     private CacheEvent event() {
         var json = new StoredJson(new byte[0], 0, 0);
-        var object = new CachedObject("a/y", json, new Revision(1), "a", "y", Map.of(), Map.of());
+        var object =
+                new CachedObject("a/y", json, new Revision(1), "a", "y", Map.of(), Map.of(), 0);
         return new CacheEvent(
                 CacheEvent.Type.ADDED, object, Optional.empty(), new Revision(1), encodings);
     }

@@ -104,6 +104,7 @@ final class ObjectTreeTest {
                 namespace,
                 name,
                 number % 5 == 0 ? Map.of() : Map.of("group", "g" + number % 4),
-                Map.of());
+                Map.of(),
+                0);
     }
 }

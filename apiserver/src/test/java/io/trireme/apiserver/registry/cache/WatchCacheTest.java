@@ -13,6 +13,7 @@ import io.trireme.store.Bytes;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
 import io.trireme.store.WatchEvent;
+import io.trireme.store.memory.InMemoryStore;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ final class WatchCacheTest {
             new WatchCache(
                     new GroupResource("", "configmaps"),
                     new Indexer(),
-                    new Encodings(Long.MAX_VALUE));
+                    new CacheMemory(new InMemoryStore(), 1L << 30));
 
     @Test
     void snapshotHoldsWhatWasPutAndNotWhatWasDeleted() {
@@ -54,7 +55,7 @@ final class WatchCacheTest {
         assertEquals(List.of("a/x 1", "a/y 2"), at(2));
         assertEquals(List.of("a/x 3", "a/y 2"), at(3));
         assertEquals(List.of("a/x 3"), at(4));
-        cache.replace(List.of(new WatchCache.Loaded("a/x", entry(3, "a/x"))), new Revision(9));
+        replace(9, "a/x", 3);
         assertTrue(cache.at(new Revision(8)).isEmpty());
         assertEquals(List.of("a/x 3"), at(9));
     }
@@ -108,7 +109,7 @@ final class WatchCacheTest {
     void cursorOfBeforeAReplacementIsOvertaken() throws InterruptedException {
         put(1, "a/x");
         var cursor = cache.openAfter(new Revision(1), Scope.ALL).orElseThrow();
-        cache.replace(List.of(new WatchCache.Loaded("a/z", entry(5, "a/z"))), new Revision(9));
+        replace(9, "a/z", 5);
         assertTrue(cursor.next(Duration.ZERO).isEmpty());
         assertEquals(new Revision(9), cache.horizon());
         assertEquals(1, cache.snapshot().objects().size());
@@ -180,7 +181,9 @@ final class WatchCacheTest {
     @Test
     void watcherThatWaitsLearnsThatTheCacheBeganAnewOrClosed() throws Exception {
         for (Runnable end :
-                List.<Runnable>of(() -> cache.replace(List.of(), new Revision(9)), cache::close)) {
+                List.<Runnable>of(
+                        () -> cache.replace(Snapshot.empty(cache.groupField()), new Revision(9)),
+                        cache::close)) {
             var cursor = cache.openAtPresent(new Scope.One("a/x")).cursor();
             var batch = CompletableFuture.supplyAsync(() -> next(cursor));
             Awaitility.await().until(() -> cache.waiting() == 1);
@@ -235,6 +238,12 @@ final class WatchCacheTest {
                                 new WatchEvent.Put(entry(revision, path), Optional.empty()))));
     }
 
+    private void replace(long revision, String path, long modified) {
+        var state =
+                Snapshot.empty(cache.groupField()).with(cache.index(path, entry(modified, path)));
+        cache.replace(state, new Revision(revision));
+    }
+
     private void delete(long revision, String path) {
         var event =
                 new WatchEvent.Delete(Bytes.utf8(path), new Revision(revision), Optional.empty());
@@ -260,7 +269,8 @@ final class WatchCacheTest {
                     path.substring(0, slash),
                     name,
                     Map.of(),
-                    Map.of("group", name));
+                    Map.of("group", name),
+                    0);
         }
 
         @Override

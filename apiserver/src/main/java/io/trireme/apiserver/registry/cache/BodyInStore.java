@@ -1,0 +1,21 @@
+package io.trireme.apiserver.registry.cache;
+
+import io.trireme.store.Bytes;
+import io.trireme.store.KeyValue;
+import io.trireme.store.Revision;
+
+import java.util.Optional;
+
+/** A reference to JSON that is read from this server's store when it is needed. */
+public record BodyInStore(BodyReader reader, Bytes key, Revision revision, int sizeBytes)
+        implements ObjectBody {
+    @Override
+    public Optional<StoredJson> find() {
+        return reader.find(key, revision);
+    }
+
+    /** The newest version of the object in this server's store; empty if it is deleted. */
+    public Optional<KeyValue> findNewest() {
+        return reader.findAt(key, Revision.ZERO);
+    }
+}

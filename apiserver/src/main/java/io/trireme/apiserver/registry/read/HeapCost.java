@@ -1,0 +1,105 @@
+package io.trireme.apiserver.registry.read;
+
+import io.trireme.api.resource.ResourceDefinition;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The estimate of the heap that a stored object takes in a server, apart from its JSON. It depends
+ * on the object alone, so all servers compute the same total.
+ *
+ * <p>Every object has an entry in the watch cache. The garbage collector keeps the metadata of
+ * every object but Events. Of most built-in kinds, controllers, the scheduler, admission or
+ * authorization keep decoded copies.
+ */
+enum HeapCost {
+    /** Custom resources: only their metadata is kept. */
+    METADATA,
+    EVENT,
+    SECRET,
+    CONFIG_MAP,
+    DECODED;
+
+    private static final int ENTRY_BYTES = 512;
+    private static final int METADATA_BYTES = 1024;
+    private static final int OWNER_BYTES = 384;
+
+    /** A string's header and its slot in a collection. */
+    private static final int VALUE_BYTES = 48;
+
+    /** Decoded objects up to this size share most of their small values with other objects. */
+    private static final int ORDINARY_BYTES_MAX = 16 << 10;
+
+    private static final Set<String> DECODED_SECRET_TYPES =
+            Set.of("kubernetes.io/service-account-token", "bootstrap.kubernetes.io/token");
+    private static final String DECODED_CONFIG_MAP = "kube-root-ca.crt";
+
+    static HeapCost of(ResourceDefinition definition) {
+        if (definition.custom().isPresent()) {
+            return METADATA;
+        }
+        return switch (definition.plural()) {
+            case "events" -> EVENT;
+            case "secrets" -> SECRET;
+            case "configmaps" -> CONFIG_MAP;
+            default -> DECODED;
+        };
+    }
+
+    /**
+     * @param json the object without its managed fields, which no reader keeps
+     * @param metadata with labels, owner references and finalizers
+     * @param fields the selectable fields
+     */
+    int bytes(byte[] json, JsonNode metadata, Map<String, String> fields) {
+        int labels = 0;
+        for (var label : metadata.path("labels").properties()) {
+            labels +=
+                    VALUE_BYTES + label.getKey().length() + label.getValue().asString("").length();
+        }
+        int entry = ENTRY_BYTES + labels;
+        for (String value : fields.values()) {
+            // A name is kept again as part of the key.
+            entry += 2 * value.length();
+        }
+        boolean decoded =
+                switch (this) {
+                    case METADATA, EVENT -> false;
+                    case SECRET -> DECODED_SECRET_TYPES.contains(fields.getOrDefault("type", ""));
+                    case CONFIG_MAP -> DECODED_CONFIG_MAP.equals(fields.get("metadata.name"));
+                    case DECODED -> true;
+                };
+        if (decoded) {
+            return entry + decodedBytes(json);
+        }
+        return this == EVENT ? entry : entry + labels + metadataBytes(metadata);
+    }
+
+    private static int metadataBytes(JsonNode metadata) {
+        int bytes = METADATA_BYTES;
+        for (var owner : metadata.path("ownerReferences")) {
+            bytes += OWNER_BYTES;
+            for (var value : owner) {
+                bytes += value.asString("").length();
+            }
+        }
+        for (var finalizer : metadata.path("finalizers")) {
+            bytes += VALUE_BYTES + finalizer.asString("").length();
+        }
+        return bytes;
+    }
+
+    /** Two copies, as of pods in the controller manager and the scheduler. */
+    private static int decodedBytes(byte[] json) {
+        int values = 0;
+        for (int i = ORDINARY_BYTES_MAX; i < json.length; i++) {
+            if (json[i] == ',') {
+                values++;
+            }
+        }
+        return 2 * (json.length + values * VALUE_BYTES);
+    }
+}

@@ -1,0 +1,52 @@
+package io.trireme.apiserver.registry.read;
+
+import io.trireme.apiserver.registry.object.ObjectView;
+import io.trireme.apiserver.registry.object.Resource;
+import io.trireme.apiserver.registry.object.StoredObject;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The objects of a list, or the initial ones of a watch. Where a webhook converts them, it gets
+ * them in batches while the response is written.
+ */
+final class ServedObjects {
+    private final Resource resource;
+    private final List<StoredObject> stored;
+    private final ReplyMemory memory;
+    private final List<StoredObject> firstBatch;
+
+    /** Receives the objects in order. */
+    interface Visitor {
+        void visit(StoredObject object, boolean first) throws IOException, InterruptedException;
+    }
+
+    /** Converts the first batch at once, so that a failing webhook still yields a Status. */
+    ServedObjects(Resource resource, List<StoredObject> stored, ReplyMemory memory)
+            throws InterruptedException {
+        this.resource = resource;
+        this.stored = stored;
+        this.memory = memory;
+        firstBatch = resource.view().remote() ? convertFrom(0) : stored;
+    }
+
+    /** The resource with the view that is still to be applied to the visited objects. */
+    Resource resource() {
+        return resource.view().remote() ? resource.withView(ObjectView.IDENTITY) : resource;
+    }
+
+    void forEach(Visitor visitor) throws IOException, InterruptedException {
+        int visited = 0;
+        while (visited < stored.size()) {
+            for (var object : visited == 0 ? firstBatch : convertFrom(visited)) {
+                visitor.visit(object, visited++ == 0);
+            }
+        }
+    }
+
+    private List<StoredObject> convertFrom(int from) throws InterruptedException {
+        return memory.convert(
+                stored.subList(from, StoredObject.batchEnd(stored, from)), resource.view());
+    }
+}
