@@ -1,6 +1,7 @@
 package io.trireme.deploy;
 
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.node.linux.CommandException;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -18,6 +19,7 @@ final class Sentence {
     static String of(Exception exception) {
         return switch (exception) {
             case ConfigException wrong -> wrong.getMessage();
+            case CommandException failed -> failed.getMessage();
             case AccessDeniedException denied ->
                     denied.getFile()
                             + ": permission denied; run it as the owner, or use another folder";

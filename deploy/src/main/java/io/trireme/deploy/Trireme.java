@@ -4,8 +4,10 @@ import io.trireme.deploy.command.AgentCommand;
 import io.trireme.deploy.command.BalancerCommand;
 import io.trireme.deploy.command.DownCommand;
 import io.trireme.deploy.command.HollowNodesCommand;
+import io.trireme.deploy.command.ImageCommand;
 import io.trireme.deploy.command.LogsCommand;
 import io.trireme.deploy.command.PkiCommand;
+import io.trireme.deploy.command.RelayCommand;
 import io.trireme.deploy.command.ServerCommand;
 import io.trireme.deploy.command.StatusCommand;
 import io.trireme.deploy.command.StoreCommand;
@@ -31,6 +33,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             StatusCommand.class,
             DownCommand.class,
             LogsCommand.class,
+            ImageCommand.class,
             StoreCommand.class,
             PkiCommand.class,
             ServerCommand.class,
@@ -38,6 +41,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             TokenCommand.class,
             HollowNodesCommand.class,
             BalancerCommand.class,
+            RelayCommand.class,
             CommandLine.HelpCommand.class
         },
         footer = {

@@ -21,21 +21,38 @@ import java.util.Optional;
  *
  * @param clusterId made once, so that data folders of two clusters are never mixed up
  * @param balancer where clients connect
- * @param nodes the names of its hollow nodes
+ * @param nodes the names of its nodes
  * @param kubeconfig where the administrator's kubeconfig is
+ * @param uplink whether real nodes can open connections to the outside
  */
 public record ClusterLayout(
         String clusterId,
         List<Member> servers,
         HostPort balancer,
         List<String> nodes,
-        Path kubeconfig) {
+        Path kubeconfig,
+        NodeRuntime runtime,
+        boolean uplink) {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final String FILE = "cluster.json";
 
     public ClusterLayout {
         servers = List.copyOf(servers);
         nodes = List.copyOf(nodes);
+    }
+
+    /** A cluster with hollow nodes. */
+    public ClusterLayout(
+            String clusterId,
+            List<Member> servers,
+            HostPort balancer,
+            List<String> nodes,
+            Path kubeconfig) {
+        this(clusterId, servers, balancer, nodes, kubeconfig, NodeRuntime.hollow, false);
+    }
+
+    public boolean hasRealNodes() {
+        return runtime == NodeRuntime.containerd;
     }
 
     /**
@@ -67,9 +84,19 @@ public record ClusterLayout(
                                     .valueStream()
                                     .map(node -> node.asString())
                                     .toList(),
-                            Path.of(root.required("kubeconfig").asString())));
+                            Path.of(root.required("kubeconfig").asString()),
+                            runtime(file, root.path("runtime").asString("hollow")),
+                            root.path("uplink").asBoolean(false)));
         } catch (JacksonException e) {
             throw new ConfigException(file + " cannot be read: " + e.getOriginalMessage());
+        }
+    }
+
+    private static NodeRuntime runtime(Path file, String name) {
+        try {
+            return NodeRuntime.valueOf(name);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(file + " names the unknown runtime \"" + name + '"', e);
         }
     }
 
@@ -88,7 +115,11 @@ public record ClusterLayout(
     }
 
     ClusterLayout withKubeconfig(Path file) {
-        return new ClusterLayout(clusterId, servers, balancer, nodes, file);
+        return new ClusterLayout(clusterId, servers, balancer, nodes, file, runtime, uplink);
+    }
+
+    ClusterLayout withUplink(boolean wanted) {
+        return new ClusterLayout(clusterId, servers, balancer, nodes, kubeconfig, runtime, wanted);
     }
 
     /** Every server has a door for etcd's clients; those that have none get one at a free port. */
@@ -101,7 +132,7 @@ public record ClusterLayout(
                             : new HostPort(server.api().host(), ports.next());
             all.add(new Member(server.name(), server.api(), server.raft(), Optional.of(etcd)));
         }
-        return new ClusterLayout(clusterId, all, balancer, nodes, kubeconfig);
+        return new ClusterLayout(clusterId, all, balancer, nodes, kubeconfig, runtime, uplink);
     }
 
     /** Writes the file; the folder must exist. */
@@ -121,6 +152,9 @@ public record ClusterLayout(
         var names = root.putArray("nodes");
         nodes.forEach(names::add);
         root.put("kubeconfig", kubeconfig.toString());
+        if (hasRealNodes()) {
+            root.put("runtime", runtime.name()).put("uplink", uplink);
+        }
         Path temporary = folder.resolve(FILE + ".new");
         Files.writeString(
                 temporary, JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n");

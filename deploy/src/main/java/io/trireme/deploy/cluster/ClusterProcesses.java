@@ -14,8 +14,20 @@ import java.util.function.Consumer;
 
 /** Starts, finds and stops the processes of a local cluster; who starts or stops holds its lock. */
 public final class ClusterProcesses {
-    private static final String BALANCER = "balancer";
+    public static final String BALANCER = "balancer";
+
+    /** Keeps the network namespace of a cluster with real nodes alive. */
+    public static final String NETWORK = "network";
+
+    /** Forwards the host's loopback ports into that namespace. */
+    public static final String RELAY = "relay";
+
+    /** Connects that namespace to the outside. */
+    public static final String UPLINK = "uplink";
+
     private static final String HOLLOW_NODES = "hollow-nodes";
+    private static final int LAST_LINES = 5;
+    private static final String MESSAGE_MARK = "trireme: ";
     private static final Duration STOP_LIMIT = Duration.ofSeconds(15);
     private static final Duration LOOK_PERIOD = Duration.ofMillis(20);
 
@@ -33,13 +45,43 @@ public final class ClusterProcesses {
 
     /** All processes by name, in the order in which they start. */
     public List<String> names() {
-        var names = new ArrayList<String>();
-        layout.servers().forEach(server -> names.add(server.name()));
-        names.add(BALANCER);
-        if (!layout.nodes().isEmpty()) {
+        var names = new ArrayList<>(controlPlaneNames());
+        if (layout.hasRealNodes()) {
+            layout.nodes().forEach(node -> names.addAll(namesOf(node)));
+        } else if (!layout.nodes().isEmpty()) {
             names.add(HOLLOW_NODES);
         }
         return names;
+    }
+
+    /** The processes that do not belong to a node. */
+    public List<String> controlPlaneNames() {
+        var names = new ArrayList<String>();
+        if (layout.hasRealNodes()) {
+            names.add(NETWORK);
+        }
+        if (layout.uplink()) {
+            names.add(UPLINK);
+        }
+        layout.servers().forEach(server -> names.add(server.name()));
+        names.add(BALANCER);
+        if (layout.hasRealNodes()) {
+            names.add(RELAY);
+        }
+        return names;
+    }
+
+    /** The processes of a real node. Its init has the node's own name. */
+    public static List<String> namesOf(String node) {
+        return List.of(node, containerdOf(node), agentOf(node));
+    }
+
+    public static String containerdOf(String node) {
+        return node + "-containerd";
+    }
+
+    public static String agentOf(String node) {
+        return node + "-agent";
     }
 
     public Optional<ProcessHandle> find(String name) throws IOException {
@@ -49,7 +91,7 @@ public final class ClusterProcesses {
     /** Starts a process unless it runs; returns its handle either way. */
     public ProcessHandle start(String name) throws IOException {
         var running = find(name);
-        return running.isPresent() ? running.get() : launch(name, List.of());
+        return running.isPresent() ? running.get() : launch(name, command(name));
     }
 
     /**
@@ -58,6 +100,15 @@ public final class ClusterProcesses {
      * @throws ConfigException if there is no such server, or it runs
      */
     public ProcessHandle startJoining(String server) throws IOException {
+        return launch(server, joiningCommand(server));
+    }
+
+    /**
+     * The command line of {@link #startJoining}.
+     *
+     * @throws ConfigException if there is no such server, or it runs
+     */
+    public List<String> joiningCommand(String server) throws IOException {
         if (!hasServer(server)) {
             throw new ConfigException("the cluster in %s has no %s".formatted(folder, server));
         }
@@ -65,31 +116,47 @@ public final class ClusterProcesses {
             throw new ConfigException(
                     "%s runs; first: ./trireme store member remove %s".formatted(server, server));
         }
-        return launch(server, List.of("--join=true"));
+        var command = new ArrayList<>(command(server));
+        command.add("--join=true");
+        return command;
     }
 
     public boolean hasServer(String name) {
         return layout.servers().stream().anyMatch(server -> server.name().equals(name));
     }
 
-    private ProcessHandle launch(String name, List<String> overrides) throws IOException {
+    private ProcessHandle launch(String name, List<String> command) throws IOException {
+        var process = builder(name, command).redirectInput(Path.of("/dev/null").toFile()).start();
+        register(name, process.toHandle());
+        return process.toHandle();
+    }
+
+    /** The command line of a server, the balancer or the hollow nodes. */
+    public List<String> command(String name) {
+        var command = new ArrayList<>(List.of(launcher.toString()));
+        command.addAll(argumentsOf(name));
+        return command;
+    }
+
+    /** A builder for a process that outlives this one and writes to the log files of its name. */
+    public ProcessBuilder builder(String name, List<String> program) {
         var command = new ArrayList<String>();
         // Its own session, so that closing the terminal or Ctrl-C does not stop the cluster.
         if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
             command.add("/usr/bin/setsid");
         }
-        command.add(launcher.toString());
-        command.addAll(argumentsOf(name));
-        command.addAll(overrides);
+        command.addAll(program);
         var builder = new ProcessBuilder(command);
         builder.environment().put("TRIREME_LOG_FILE", logFile(name).toString());
         builder.environment().put("TRIREME_NO_BUILD", "1");
-        builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
         builder.redirectOutput(outputFile(name).toFile());
         builder.redirectErrorStream(true);
-        var process = builder.start();
-        processFile(name).write(process.toHandle());
-        return process.toHandle();
+        return builder;
+    }
+
+    /** Records a process, so that later commands find it by its name. */
+    public void register(String name, ProcessHandle process) throws IOException {
+        processFile(name).write(process);
     }
 
     private List<String> argumentsOf(String name) {
@@ -102,7 +169,9 @@ public final class ClusterProcesses {
                         .forEach(
                                 server ->
                                         arguments.addAll(
-                                                List.of("--backend", server.api().toString())));
+                                                List.of(
+                                                        "--backend",
+                                                        cluster.apiBind(server).toString())));
                 yield arguments;
             }
             case HOLLOW_NODES -> {
@@ -147,6 +216,13 @@ public final class ClusterProcesses {
         }
     }
 
+    /** Stops the servers' clients first, which would otherwise log errors about the servers. */
+    public void stopServersLast(List<String> names, Consumer<String> stopped)
+            throws IOException, InterruptedException {
+        stop(names.reversed().stream().filter(name -> !hasServer(name)).toList(), stopped);
+        stop(names.stream().filter(this::hasServer).toList(), stopped);
+    }
+
     /** Java's own wait looks at a process that is no child of this one every 0.3 s and more. */
     private static boolean ended(ProcessHandle process, long limitNanos)
             throws InterruptedException {
@@ -167,6 +243,25 @@ public final class ClusterProcesses {
     /** What the process printed outside its log: a failed start says here why. */
     public Path outputFile(String name) {
         return folder.resolve("logs").resolve(name + ".out");
+    }
+
+    /** Why a process exited: its own error message, or else the end of what it wrote. */
+    public String exitReason(String name) throws IOException {
+        var output = lines(outputFile(name));
+        var messages = output.stream().filter(line -> line.startsWith(MESSAGE_MARK)).toList();
+        if (!messages.isEmpty()) {
+            return messages.getLast().substring(MESSAGE_MARK.length());
+        }
+        var written = output.isEmpty() ? lines(logFile(name)) : output;
+        return written.isEmpty()
+                ? "it printed nothing"
+                : String.join(
+                        "\n",
+                        written.subList(Math.max(0, written.size() - LAST_LINES), written.size()));
+    }
+
+    private static List<String> lines(Path file) throws IOException {
+        return Files.exists(file) ? Files.readAllLines(file) : List.of();
     }
 
     private ProcessFile processFile(String name) {

@@ -5,7 +5,6 @@ import io.trireme.deploy.status.ServerStatus;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 import io.trireme.deploy.status.StatusReader;
 
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -14,8 +13,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -27,20 +24,20 @@ import java.util.function.BiConsumer;
 import javax.net.ssl.SSLContext;
 
 /**
- * Waits until a started cluster serves: every server ready, both leaders there, every node Ready as
- * seen through the balancer. Ends early when a process ends, with what it last printed.
+ * Waits until a started cluster serves, with time limits that count from this object's creation:
+ * every server ready, both leaders there, every node Ready as seen through the balancer. Ends early
+ * when a process ends, with what it last printed.
  */
 public final class ClusterReadiness {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(2);
     private static final List<String> LEADERS = List.of("controller-manager", "scheduler");
-    private static final int LAST_LINES = 5;
-    private static final String SENTENCE_MARK = "trireme: ";
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final LocalCluster cluster;
     private final StatusReader reader;
     private final SSLContext tls;
+    private final long start = System.nanoTime();
     private final Set<String> told = new HashSet<>();
     private ClusterStatus last = new ClusterStatus(List.of(), new TreeMap<>());
 
@@ -56,11 +53,25 @@ public final class ClusterReadiness {
      */
     public void await(Duration limit, BiConsumer<String, String> progress)
             throws IOException, InterruptedException {
-        long start = System.nanoTime();
         try (var http =
                 HttpClient.newBuilder().sslContext(tls).connectTimeout(REQUEST_LIMIT).build()) {
-            await(cluster.processes().names(), limit, () -> missing(http, start, progress));
+            await(
+                    cluster.processes().names(),
+                    limit,
+                    () -> {
+                        String missing = missingOfControlPlane(progress);
+                        return missing.isEmpty() ? missingOfNodes(http, progress) : missing;
+                    });
         }
+    }
+
+    /** Like {@link #await}, but without the nodes. */
+    public void awaitControlPlane(Duration limit, BiConsumer<String, String> progress)
+            throws IOException, InterruptedException {
+        await(
+                cluster.processes().controlPlaneNames(),
+                limit,
+                () -> missingOfControlPlane(progress));
     }
 
     /**
@@ -80,7 +91,6 @@ public final class ClusterReadiness {
 
     private void await(List<String> processes, Duration limit, Look look)
             throws IOException, InterruptedException {
-        long start = System.nanoTime();
         for (String missing = look.missing(); !missing.isEmpty(); missing = look.missing()) {
             refuseDead(processes);
             if (System.nanoTime() - start > limit.toNanos()) {
@@ -100,14 +110,14 @@ public final class ClusterReadiness {
     /**
      * @return what is not ready yet, in words; empty when all is
      */
-    private String missing(HttpClient http, long start, BiConsumer<String, String> progress)
+    private String missingOfControlPlane(BiConsumer<String, String> progress)
             throws IOException, InterruptedException {
         ClusterStatus status = reader.read();
         last = status;
         String missing = "";
         for (ServerStatus server : status.servers()) {
             if (server.ready()) {
-                tell(server.name(), "ready", start, progress);
+                tell(server.name(), "ready", progress);
             } else {
                 missing = server.name() + " (" + server.reason() + ")";
             }
@@ -118,22 +128,36 @@ public final class ClusterReadiness {
             if (holder.isEmpty()) {
                 missing = missing.isEmpty() ? "no leader of " + leader : missing;
             } else {
-                tell(leader, "led by " + holder.get(), start, progress);
+                tell(leader, "led by " + holder.get(), progress);
             }
         }
-        if (!missing.isEmpty() || cluster.layout().nodes().isEmpty()) {
-            return missing;
+        return missing;
+    }
+
+    private String missingOfNodes(HttpClient http, BiConsumer<String, String> progress)
+            throws InterruptedException {
+        if (cluster.layout().nodes().isEmpty()) {
+            return "";
         }
         int ready = readyNodeCount(http);
         int wanted = cluster.layout().nodes().size();
         if (ready < wanted) {
             return ready + " of " + wanted + " nodes are ready";
         }
-        tell("nodes", ready + " of " + wanted + " ready", start, progress);
+        // A Node stays Ready for a while after its agent has stopped, and is Ready before its
+        // kubelet has the serving certificate that logs and exec need.
+        if (cluster.layout().hasRealNodes()) {
+            for (String node : cluster.layout().nodes()) {
+                if (get(http, "/api/v1/nodes/" + node + "/proxy/healthz").isEmpty()) {
+                    return "the kubelet of " + node + " is not healthy";
+                }
+            }
+        }
+        tell("nodes", ready + " of " + wanted + " ready", progress);
         return "";
     }
 
-    private void tell(String what, String how, long start, BiConsumer<String, String> progress) {
+    private void tell(String what, String how, BiConsumer<String, String> progress) {
         if (told.add(what)) {
             progress.accept(
                     what, String.format("%s after %.1f s", how, (System.nanoTime() - start) / 1e9));
@@ -141,26 +165,22 @@ public final class ClusterReadiness {
     }
 
     private int readyNodeCount(HttpClient http) throws InterruptedException {
+        JsonNode list = JSON.readTree(get(http, "/api/v1/nodes").orElse("{}"));
+        return (int) list.path("items").valueStream().filter(ClusterReadiness::isReady).count();
+    }
+
+    /** The body of a successful response. */
+    private Optional<String> get(HttpClient http, String path) throws InterruptedException {
         var request =
-                HttpRequest.newBuilder(
-                                URI.create(
-                                        "https://" + cluster.layout().balancer() + "/api/v1/nodes"))
+                HttpRequest.newBuilder(URI.create("https://" + cluster.layout().balancer() + path))
                         .timeout(REQUEST_LIMIT)
                         .build();
         try {
             var response = http.send(request, HttpResponse.BodyHandlers.ofString());
-            if (response.statusCode() != 200) {
-                return 0;
-            }
-            return (int)
-                    JSON.readTree(response.body())
-                            .path("items")
-                            .valueStream()
-                            .filter(ClusterReadiness::isReady)
-                            .count();
-        } catch (IOException | JacksonException _) {
+            return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
+        } catch (IOException _) {
             // The balancer may not listen yet; asked again until the limit.
-            return 0;
+            return Optional.empty();
         }
     }
 
@@ -180,29 +200,10 @@ public final class ClusterReadiness {
                 throw new IOException(
                         name
                                 + " did not start: "
-                                + reason(name)
+                                + cluster.processes().exitReason(name)
                                 + "\nThe others run; stop them with: ./trireme down");
             }
         }
-    }
-
-    /** The process' own sentence; where it has none, the end of what it wrote. */
-    private String reason(String name) throws IOException {
-        var output = lines(cluster.processes().outputFile(name));
-        var sentences = output.stream().filter(line -> line.startsWith(SENTENCE_MARK)).toList();
-        if (!sentences.isEmpty()) {
-            return sentences.getLast().substring(SENTENCE_MARK.length());
-        }
-        var written = output.isEmpty() ? lines(cluster.processes().logFile(name)) : output;
-        return written.isEmpty()
-                ? "it printed nothing"
-                : String.join(
-                        "\n",
-                        written.subList(Math.max(0, written.size() - LAST_LINES), written.size()));
-    }
-
-    private static List<String> lines(Path file) throws IOException {
-        return Files.exists(file) ? Files.readAllLines(file) : List.of();
     }
 
     /** What {@link #await} saw last. */

@@ -24,9 +24,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * A cluster of processes on this machine: {@code server-1} … {@code server-N}, one process of
- * hollow nodes and the balancer. Its folder holds the layout, certificates, each server's
- * configuration and data, logs and process files.
+ * A cluster of processes on this machine: {@code server-1} … {@code server-N}, the balancer, and
+ * hollow or real nodes. Its folder holds the layout, certificates, each server's configuration and
+ * data, logs and process files.
  */
 public final class LocalCluster {
     private static final String LOOPBACK = "127.0.0.1";
@@ -68,10 +68,23 @@ public final class LocalCluster {
      * @param servers empty for as many as there are, three in a new cluster
      * @param nodes likewise
      * @param balancerPort of a new cluster; empty for 6443 if that is free, else any; 0 for any
+     * @param runtime empty for the cluster's own, hollow in a new cluster
+     * @param uplink empty for the cluster's own setting, off in a new cluster
      */
     public record Shape(
-            Optional<Integer> servers, Optional<Integer> nodes, Optional<Integer> balancerPort) {
+            Optional<Integer> servers,
+            Optional<Integer> nodes,
+            Optional<Integer> balancerPort,
+            Optional<NodeRuntime> runtime,
+            Optional<Boolean> uplink) {
         private static final int PRESET = 3;
+
+        public Shape(
+                Optional<Integer> servers,
+                Optional<Integer> nodes,
+                Optional<Integer> balancerPort) {
+            this(servers, nodes, balancerPort, Optional.empty(), Optional.empty());
+        }
     }
 
     /**
@@ -133,7 +146,12 @@ public final class LocalCluster {
             layout = existing.get();
             refuseOtherSize(place, "servers", layout.servers().size(), shape.servers());
             refuseOtherSize(place, "nodes", layout.nodes().size(), shape.nodes());
+            requireRuntime(place, layout.runtime(), shape.runtime());
             layout = layout.withKubeconfig(place.kubeconfig().orElse(layout.kubeconfig()));
+        }
+        layout = layout.withUplink(shape.uplink().orElse(layout.uplink()));
+        if (layout.uplink() && !layout.hasRealNodes()) {
+            throw new ConfigException("--uplink needs --runtime containerd");
         }
         layout = layout.withEtcd(ports);
         var cluster = new LocalCluster(place.folder(), place.launcher(), layout);
@@ -148,6 +166,15 @@ public final class LocalCluster {
             throw new ConfigException(
                     "the cluster in %s has %d %s, not %d; remove it first with: ./trireme down --delete"
                             .formatted(place.folder(), existing, what, wanted.get()));
+        }
+    }
+
+    private static void requireRuntime(
+            Place place, NodeRuntime existing, Optional<NodeRuntime> wanted) {
+        if (wanted.isPresent() && wanted.get() != existing) {
+            throw new ConfigException(
+                    "the cluster in %s has the runtime %s, not %s; remove it first with: ./trireme down --delete"
+                            .formatted(place.folder(), existing, wanted.get()));
         }
     }
 
@@ -169,26 +196,39 @@ public final class LocalCluster {
         if (shape.balancerPort().isPresent() && wanted != 0 && port != wanted) {
             throw new ConfigException("port " + wanted + " of --port is in use");
         }
+        NodeRuntime runtime = shape.runtime().orElse(NodeRuntime.hollow);
+        String prefix = runtime == NodeRuntime.hollow ? "hollow-" : "node-";
         return new ClusterLayout(
                 UUID.randomUUID().toString(),
                 servers,
                 new HostPort(LOOPBACK, port),
-                IntStream.rangeClosed(1, nodeCount).mapToObj(i -> "hollow-" + i).toList(),
-                place.kubeconfig().orElse(place.kubeconfigPreset()));
+                IntStream.rangeClosed(1, nodeCount).mapToObj(i -> prefix + i).toList(),
+                place.kubeconfig().orElse(place.kubeconfigPreset()),
+                runtime,
+                false);
     }
 
     private void writeFiles(InstantSource clock) throws IOException {
         var pki = ClusterPki.openOrCreate(pkiFolder(), clock.instant());
         Kubeconfig.write(layout.kubeconfig(), layout.balancer(), pki.issueAdmin());
         for (Member server : layout.servers()) {
-            pki.issueServer(server.name(), List.of(LOOPBACK, SERVICE_ADDRESS));
+            pki.issueServer(
+                    server.name(),
+                    layout.hasRealNodes()
+                            ? List.of(
+                                    LOOPBACK,
+                                    AddressPlan.API_SERVICE,
+                                    new AddressPlan(layout).api(server).host())
+                            : List.of(LOOPBACK, SERVICE_ADDRESS));
             PrivateFolder.make(folder.resolve(server.name()));
-            Files.writeString(
-                    configurationFile(server.name()), ServerFile.text(layout, server, folder));
+            Files.writeString(configurationFile(server.name()), ServerFile.text(this, server));
         }
         pki.issueEtcdClient();
-        for (String node : layout.nodes()) {
-            pki.issueNode(node);
+        // Real nodes request their certificates themselves.
+        if (!layout.hasRealNodes()) {
+            for (String node : layout.nodes()) {
+                pki.issueNode(node);
+            }
         }
         PrivateFolder.make(folder.resolve("logs"));
         PrivateFolder.make(folder.resolve("run"));
@@ -214,6 +254,11 @@ public final class LocalCluster {
 
     public Path folder() {
         return folder;
+    }
+
+    /** The {@code trireme} script. */
+    public Path launcher() {
+        return launcher;
     }
 
     public Path kubeconfig() {
@@ -256,6 +301,11 @@ public final class LocalCluster {
     public void delete() throws IOException {
         Kubeconfig.deleteIfOf(kubeconfig(), admin().ca());
         PrivateFolder.delete(folder);
+    }
+
+    /** The address at which a server's API listens, in the network namespace of the servers. */
+    HostPort apiBind(Member server) {
+        return layout.hasRealNodes() ? new AddressPlan(layout).api(server) : server.api();
     }
 
     public ClusterProcesses processes() {

@@ -9,12 +9,34 @@ import java.util.stream.Collectors;
 
 /** The configuration of a server of a local cluster, {@code server.yaml}. */
 final class ServerFile {
+    private static final String HOLLOW_NETWORK =
+            """
+            # Addresses where nobody answers, as those of hollow pods: RFC 5737.
+            load-balancer-pool: 203.0.113.0/24
+            # What hollow nodes take for themselves, and what is left for others.
+            cluster-cidr: 10.64.0.0/10
+            node-cidr-mask-size-ipv4: 22
+            """;
+
+    private static final String REAL_NETWORK =
+            """
+            # Reserved for documentation (RFC 5737), so it hides no real network.
+            load-balancer-pool: 203.0.113.0/24
+            service-cidr: %1$s
+            cluster-cidr: %2$s
+            allowed-destinations: [%3$s, %2$s]
+            kubelet-preferred-address-types: [InternalIP]
+            """
+                    .formatted(
+                            AddressPlan.SERVICE_RANGE,
+                            AddressPlan.POD_RANGE,
+                            AddressPlan.MACHINE_RANGE);
+
     private ServerFile() {}
 
-    /**
-     * @param folder of the cluster
-     */
-    static String text(ClusterLayout layout, Member server, Path folder) {
+    static String text(LocalCluster cluster, Member server) {
+        ClusterLayout layout = cluster.layout();
+        Path folder = cluster.folder();
         return """
                # Written by `trireme up`; every key is explained in deploy/three-nodes/server.yaml.
                name: %s
@@ -27,21 +49,17 @@ final class ServerFile {
                etcd-bind: %s
                etcd-members:
                %s
-               # Addresses where nobody answers, as those of hollow pods: RFC 5737.
-               load-balancer-pool: 203.0.113.0/24
-               # What hollow nodes take for themselves, and what is left for others.
-               cluster-cidr: 10.64.0.0/10
-               node-cidr-mask-size-ipv4: 22
                """
-                .formatted(
-                        server.name(),
-                        layout.clusterId(),
-                        folder.resolve(server.name()).resolve("data"),
-                        folder.resolve("pki"),
-                        addresses(layout, Member::raft),
-                        server.api(),
-                        server.etcd().orElseThrow(),
-                        addresses(layout, member -> member.etcd().orElseThrow()));
+                        .formatted(
+                                server.name(),
+                                layout.clusterId(),
+                                folder.resolve(server.name()).resolve("data"),
+                                folder.resolve("pki"),
+                                addresses(layout, Member::raft),
+                                cluster.apiBind(server),
+                                server.etcd().orElseThrow(),
+                                addresses(layout, member -> member.etcd().orElseThrow()))
+                + (layout.hasRealNodes() ? REAL_NETWORK : HOLLOW_NETWORK);
     }
 
     private static String addresses(ClusterLayout layout, Function<Member, HostPort> address) {

@@ -1,7 +1,7 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.cluster.ClusterLayout.Member;
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.localnodes.ContainerdCluster;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -10,7 +10,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.concurrent.Callable;
 
 /** Stops the local cluster, and removes it if asked to. */
@@ -33,12 +32,11 @@ public final class DownCommand implements Callable<Integer> {
         LocalCluster.require(place);
         try (var _ = LocalCluster.lock(place.folder())) {
             var cluster = LocalCluster.require(place);
-            var names = new ArrayList<>(cluster.processes().names());
-            var servers = cluster.layout().servers().stream().map(Member::name).toList();
-            names.removeAll(servers);
-            // What talks to the servers goes first: it would only complain of servers that go.
-            cluster.processes().stop(names.reversed(), this::line);
-            cluster.processes().stop(servers, this::line);
+            if (cluster.layout().hasRealNodes()) {
+                new ContainerdCluster(cluster, (_, _) -> {}).stop(this::line);
+            } else {
+                cluster.processes().stopServersLast(cluster.processes().names(), this::line);
+            }
             if (delete) {
                 cluster.delete();
                 line(cluster.folder() + " deleted");

@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.cluster.ClusterProcesses;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** Shows the logs of the cluster's processes; {@code tail} does the reading. */
 @Command(
@@ -25,7 +27,8 @@ public final class LogsCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "PROCESS",
-            description = "server-1, balancer, hollow-nodes, …; all of them when none is named")
+            description =
+                    "server-1, balancer, hollow-nodes, node-1-agent, node-1-containerd, node-1 (both), …; all of them when none is named")
     private List<String> names = List.of();
 
     @Option(
@@ -43,7 +46,7 @@ public final class LogsCommand implements Callable<Integer> {
         if (follow) {
             command.add("-F");
         }
-        for (String name : names.isEmpty() ? cluster.processes().names() : names) {
+        for (String name : selected(cluster)) {
             if (!cluster.processes().names().contains(name)) {
                 throw new ConfigException(
                         "no process \"" + name + "\"; there are " + cluster.processes().names());
@@ -61,5 +64,20 @@ public final class LogsCommand implements Callable<Integer> {
             throw new ConfigException("nothing was logged yet");
         }
         return new ProcessBuilder(command).inheritIO().start().waitFor();
+    }
+
+    private List<String> selected(LocalCluster cluster) {
+        if (names.isEmpty()) {
+            return cluster.processes().names();
+        }
+        var layout = cluster.layout();
+        return names.stream()
+                .flatMap(
+                        name ->
+                                layout.hasRealNodes() && layout.nodes().contains(name)
+                                        ? ClusterProcesses.namesOf(name).stream()
+                                        : Stream.of(name))
+                .distinct()
+                .toList();
     }
 }

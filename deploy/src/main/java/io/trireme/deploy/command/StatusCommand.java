@@ -63,6 +63,11 @@ public final class StatusCommand implements Callable<Integer> {
                             case json -> status.toJson(clock.instant());
                             case table -> StatusTable.of(status, clock.instant());
                         });
+                if (output == Output.table
+                        && cluster.server().isEmpty()
+                        && cluster.local().layout().hasRealNodes()) {
+                    out.println(StatusTable.ofNodes(cluster.local()));
+                }
                 out.flush();
                 if (!watch) {
                     return status.allReady() ? 0 : 1;

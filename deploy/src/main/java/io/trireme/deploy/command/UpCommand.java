@@ -4,7 +4,10 @@ import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.cluster.ClusterReadiness;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.cluster.LocalCluster.Shape;
+import io.trireme.deploy.cluster.NodeRuntime;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.localnodes.ContainerdCluster;
+import io.trireme.deploy.localnodes.Prerequisites;
 import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.status.StatusTable;
 
@@ -31,7 +34,8 @@ import javax.net.ssl.SSLContext;
         name = "up",
         description = {
             "Starts a cluster on this machine, or what of it does not run.",
-            "It has servers, a balancer in front of them, and hollow nodes, which run no containers."
+            "It has servers, a balancer in front of them, and hollow nodes, which run no containers,",
+            "or with --runtime containerd real nodes."
         },
         mixinStandardHelpOptions = true)
 public final class UpCommand implements Callable<Integer> {
@@ -50,9 +54,22 @@ public final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description =
-                    "0 to 100 hollow nodes (default: as many as there are; 3 for a new cluster)")
+            description = "0 to 100 nodes (default: as many as there are; 3 for a new cluster)")
     private Optional<Integer> nodes = Optional.empty();
+
+    @Option(
+            names = "--runtime",
+            paramLabel = "RUNTIME",
+            description =
+                    "hollow, or containerd for nodes that run containers, which needs root (default: the cluster's; hollow for a new cluster)")
+    private Optional<NodeRuntime> runtime = Optional.empty();
+
+    @Option(
+            names = "--uplink",
+            negatable = true,
+            description =
+                    "let real nodes and their pods connect to the outside, for example to pull images (default: as before; off for a new cluster)")
+    private Optional<Boolean> uplink = Optional.empty();
 
     @Option(
             names = "--port",
@@ -105,6 +122,13 @@ public final class UpCommand implements Callable<Integer> {
         var tls = tls(cluster);
         try (var reader = StatusReader.of(cluster, tls)) {
             var readiness = new ClusterReadiness(cluster, reader, tls);
+            if (cluster.layout().hasRealNodes()) {
+                readiness.awaitControlPlane(
+                        Duration.ofSeconds(waitSeconds), (what, how) -> line(out, what, how));
+                try (var _ = LocalCluster.lock(cluster.folder())) {
+                    containerd(cluster, out).startAgents(tls, clock);
+                }
+            }
             readiness.await(Duration.ofSeconds(waitSeconds), (what, how) -> line(out, what, how));
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             out.printf("%nReady in %.1f s.%n%n", seconds);
@@ -118,7 +142,11 @@ public final class UpCommand implements Callable<Integer> {
     private void join(String server, PrintWriter out) throws IOException, InterruptedException {
         var cluster = LocalCluster.require(options.place());
         try (var _ = LocalCluster.lock(cluster.folder())) {
-            line(out, server, "started, pid " + cluster.processes().startJoining(server).pid());
+            if (cluster.layout().hasRealNodes()) {
+                containerd(cluster, out).startJoining(server);
+            } else {
+                line(out, server, "started, pid " + cluster.processes().startJoining(server).pid());
+            }
         }
         var tls = tls(cluster);
         try (var reader = StatusReader.of(cluster, tls)) {
@@ -133,17 +161,29 @@ public final class UpCommand implements Callable<Integer> {
         return TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
     }
 
-    private LocalCluster start(InstantSource clock, PrintWriter out) throws IOException {
+    private static ContainerdCluster containerd(LocalCluster cluster, PrintWriter out) {
+        return new ContainerdCluster(cluster, (what, how) -> line(out, what, how));
+    }
+
+    private LocalCluster start(InstantSource clock, PrintWriter out)
+            throws IOException, InterruptedException {
         var place = options.place();
+        if (runtime.equals(Optional.of(NodeRuntime.containerd))) {
+            Prerequisites.require(uplink.orElse(false));
+        }
         place.refuseForeignKubeconfig();
         try (var _ = LocalCluster.lock(place.folder())) {
             var cluster =
                     LocalCluster.openOrCreate(
                             place,
-                            new Shape(servers, nodes, port),
+                            new Shape(servers, nodes, port, runtime, uplink),
                             clock,
                             RandomGenerator.getDefault());
             line(out, "cluster", cluster.folder().toString());
+            if (cluster.layout().hasRealNodes()) {
+                containerd(cluster, out).startAllButAgents();
+                return cluster;
+            }
             for (String name : cluster.processes().names()) {
                 boolean running = cluster.processes().find(name).isPresent();
                 long pid = cluster.processes().start(name).pid();

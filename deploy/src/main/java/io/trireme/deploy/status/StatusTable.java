@@ -1,7 +1,11 @@
 package io.trireme.deploy.status;
 
+import io.trireme.deploy.cluster.AddressPlan;
+import io.trireme.deploy.cluster.ClusterProcesses;
+import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +49,24 @@ public final class StatusTable {
         text.append(table(rows));
         notes(status, now).forEach(note -> text.append('\n').append(note));
         return text.toString().stripTrailing() + "\n";
+    }
+
+    /** The processes of a local cluster's real nodes, by pid. */
+    public static String ofNodes(LocalCluster cluster) throws IOException {
+        var rows = new ArrayList<List<String>>();
+        rows.add(List.of("NODE", "ADDRESS", "INIT", "CONTAINERD", "AGENT"));
+        for (String node : cluster.layout().nodes()) {
+            var row = new ArrayList<>(List.of(node, new AddressPlan(cluster.layout()).node(node)));
+            for (String name : ClusterProcesses.namesOf(node)) {
+                row.add(
+                        cluster.processes()
+                                .find(name)
+                                .map(process -> String.valueOf(process.pid()))
+                                .orElse("down"));
+            }
+            rows.add(row);
+        }
+        return table(rows);
     }
 
     private static String holder(LeaseStatus lease, Instant now) {

@@ -62,6 +62,59 @@ final class LocalClusterTest {
         assertEquals(10, ports.size());
     }
 
+    private static Shape withRuntime(NodeRuntime runtime, Optional<Boolean> uplink) {
+        return new Shape(
+                Optional.empty(), Optional.empty(), Optional.of(0), Optional.of(runtime), uplink);
+    }
+
+    @Test
+    void serversOfRealNodesHaveAddressesOfTheirOwnAndMayCallNodesAndPods() throws IOException {
+        var cluster = open(withRuntime(NodeRuntime.containerd, Optional.empty()));
+
+        var config = cluster.configuration("server-2");
+
+        assertEquals("172.30.0.12:6443", config.apiAdvertise().toString());
+        assertEquals("10.96.0.0/16", config.serviceCidr());
+        assertEquals(List.of("172.30.0.0/24", "10.244.0.0/16"), config.outgoing().allowed());
+        assertEquals(List.of("InternalIP"), config.outgoing().kubeletAddressTypes());
+        assertEquals("127.0.0.1", cluster.layout().balancer().host());
+    }
+
+    @Test
+    void clusterKeepsItsRuntimeAndUplink() throws IOException {
+        open(withRuntime(NodeRuntime.containerd, Optional.of(true)));
+
+        var layout = open(ANY).layout();
+
+        assertEquals(List.of("node-1", "node-2", "node-3"), layout.nodes());
+        assertEquals(NodeRuntime.containerd, layout.runtime());
+        assertTrue(layout.uplink());
+    }
+
+    @Test
+    void anotherRuntimeIsRejected() throws IOException {
+        open(ANY);
+
+        var error =
+                assertThrows(
+                        ConfigException.class,
+                        () -> open(withRuntime(NodeRuntime.containerd, Optional.empty())));
+
+        assertTrue(
+                error.getMessage().contains("has the runtime hollow, not containerd"),
+                error::getMessage);
+    }
+
+    @Test
+    void hollowNodesHaveNoUplink() {
+        var error =
+                assertThrows(
+                        ConfigException.class,
+                        () -> open(withRuntime(NodeRuntime.hollow, Optional.of(true))));
+
+        assertEquals("--uplink needs --runtime containerd", error.getMessage());
+    }
+
     @Test
     void configurationOfEachServerIsReadable() throws IOException {
         var cluster = open(ANY);
@@ -162,7 +215,8 @@ final class LocalClusterTest {
         assertEquals(process.pid(), cluster.processes().start("server-1").pid());
         var told = new java.util.ArrayList<String>();
         cluster.processes().stop(List.of("server-1", "balancer"), told::add);
-        assertFalse(process.isAlive());
+        // isAlive stays true for an exited child until the JVM's reaper thread has run.
+        assertFalse(ProcessFile.runs(process));
         assertEquals(List.of("server-1 stopped", "balancer was not running"), told);
     }
 }

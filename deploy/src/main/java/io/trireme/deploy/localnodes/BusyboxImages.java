@@ -1,0 +1,150 @@
+package io.trireme.deploy.localnodes;
+
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.node.linux.Commands;
+
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * The two images that every local node has, built from the machine's static busybox so that a
+ * cluster needs no registry. The same busybox always gives the same image IDs.
+ */
+final class BusyboxImages {
+    static final String BUSYBOX = "localhost/trireme/busybox:1";
+    static final String PAUSE = "localhost/trireme/pause:1";
+
+    /** Process 1 of a pod: {@code wait} reaps the orphans of a shared PID namespace. */
+    private static final String PAUSE_SCRIPT =
+            "trap 'exit 0' TERM INT; while :; do sleep 2147483647 & wait; done";
+
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    private BusyboxImages() {}
+
+    /**
+     * Writes both images into one archive in the format of {@code docker save}.
+     *
+     * @throws ConfigException if busybox is not statically linked
+     */
+    static void build(Path busybox, Path archive) throws IOException, InterruptedException {
+        requireStatic(busybox);
+        Path work = archive.resolveSibling(archive.getFileName() + ".work");
+        if (Files.exists(work)) {
+            PrivateFolder.delete(work);
+        }
+        Path content = Files.createDirectories(work.resolve("content"));
+        Path root = work.resolve("root");
+        writeRoot(busybox, root);
+        tar(root, content.resolve("layer.tar"));
+        String layer = sha256(content.resolve("layer.tar"));
+
+        ObjectNode shell = JSON.createObjectNode();
+        shell.putArray("Cmd").add("sh");
+        ObjectNode pause = JSON.createObjectNode().put("User", "65535:65535");
+        pause.putArray("Entrypoint").add("/bin/sh").add("-c").add(PAUSE_SCRIPT);
+        var manifest = JSON.createArrayNode();
+        manifest.add(image(BUSYBOX, shell, layer, content.resolve("busybox.json")));
+        manifest.add(image(PAUSE, pause, layer, content.resolve("pause.json")));
+        Files.writeString(content.resolve("manifest.json"), manifest.toString());
+        tar(content, archive);
+        PrivateFolder.delete(work);
+    }
+
+    private static void writeRoot(Path busybox, Path root)
+            throws IOException, InterruptedException {
+        for (String name :
+                List.of(
+                        "", "bin", "etc", "home", "root", "tmp", "usr", "usr/bin", "var",
+                        "var/www")) {
+            setMode(Files.createDirectories(root.resolve(name)), "rwxr-xr-x");
+        }
+        Files.setAttribute(root.resolve("tmp"), "unix:mode", 0b1_111_111_111);
+        setMode(Files.copy(busybox, root.resolve("bin/busybox")), "rwxr-xr-x");
+        for (String applet : new Commands().run(busybox.toString(), "--list").lines().toList()) {
+            if (!applet.equals("busybox")) {
+                Files.createSymbolicLink(root.resolve("bin").resolve(applet), Path.of("busybox"));
+            }
+        }
+        Files.createSymbolicLink(root.resolve("usr/bin/env"), Path.of("../../bin/busybox"));
+        String users =
+                "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/home:/bin/false\n";
+        setMode(Files.writeString(root.resolve("etc/passwd"), users), "rw-r--r--");
+        setMode(
+                Files.writeString(root.resolve("etc/group"), "root:x:0:\nnogroup:x:65534:\n"),
+                "rw-r--r--");
+    }
+
+    /** The image has no libraries. ldd succeeds only for a dynamically linked program. */
+    private static void requireStatic(Path busybox) throws InterruptedException {
+        if (new Commands()
+                        .execute(List.of("ldd", busybox.toString()), "", Duration.ofMinutes(1))
+                        .exitCode()
+                == 0) {
+            throw new ConfigException(
+                    busybox
+                            + " is not statically linked; on Debian: apt-get install busybox-static");
+        }
+    }
+
+    /** Writes an image's configuration, and returns its entry for the manifest. */
+    private static ObjectNode image(String name, ObjectNode process, String layer, Path file)
+            throws IOException {
+        process.putArray("Env")
+                .add("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
+        String architecture = System.getProperty("os.arch").replace("aarch64", "arm64");
+        ObjectNode configuration =
+                JSON.createObjectNode().put("architecture", architecture).put("os", "linux");
+        configuration.set("config", process);
+        configuration
+                .putObject("rootfs")
+                .put("type", "layers")
+                .putArray("diff_ids")
+                .add("sha256:" + layer);
+        Files.writeString(file, configuration.toString());
+        ObjectNode entry = JSON.createObjectNode().put("Config", file.getFileName().toString());
+        entry.putArray("RepoTags").add(name);
+        entry.putArray("Layers").add("layer.tar");
+        return entry;
+    }
+
+    private static void tar(Path directory, Path file) throws InterruptedException {
+        new Commands()
+                .run(
+                        "tar",
+                        "--create",
+                        "--file=" + file,
+                        "--directory=" + directory,
+                        "--sort=name",
+                        "--mtime=@0",
+                        "--owner=0",
+                        "--group=0",
+                        "--numeric-owner",
+                        ".");
+    }
+
+    private static void setMode(Path file, String permissions) throws IOException {
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+    }
+
+    private static String sha256(Path file) throws IOException {
+        try {
+            return HexFormat.of()
+                    .formatHex(
+                            MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(file)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,217 @@
+package io.trireme.deploy.localnodes;
+
+import static io.trireme.deploy.cluster.ClusterProcesses.BALANCER;
+import static io.trireme.deploy.cluster.ClusterProcesses.NETWORK;
+import static io.trireme.deploy.cluster.ClusterProcesses.RELAY;
+import static io.trireme.deploy.cluster.ClusterProcesses.UPLINK;
+
+import io.trireme.client.ApiClient;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.deploy.cluster.AddressPlan;
+import io.trireme.deploy.cluster.ClusterProcesses;
+import io.trireme.deploy.cluster.JoinTokens;
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.localnodes.ProcessStarter.Placement;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+import javax.net.ssl.SSLContext;
+
+/** A local cluster with real nodes. Callers hold the cluster's lock. */
+public final class ContainerdCluster {
+    private static final Duration TOKEN_LIFETIME = Duration.ofHours(1);
+
+    private final LocalCluster cluster;
+    private final ClusterProcesses processes;
+    private final ClusterCgroups cgroups;
+    private final ImageArchives images;
+    private final ProcessStarter starter;
+    private final BiConsumer<String, String> progress;
+
+    /**
+     * @param progress receives the name of a process or image, and what happened to it
+     */
+    public ContainerdCluster(LocalCluster cluster, BiConsumer<String, String> progress) {
+        this.cluster = cluster;
+        this.processes = cluster.processes();
+        this.cgroups = new ClusterCgroups(cluster);
+        this.images = new ImageArchives(cluster.folder().resolve("images"));
+        this.starter = new ProcessStarter(processes, progress);
+        this.progress = progress;
+    }
+
+    /** Starts whatever does not run, except the agents, which need the API to get a token. */
+    public void startAllButAgents() throws IOException, InterruptedException {
+        Prerequisites.require(cluster.layout().uplink());
+        List<Path> archives = images.all();
+        giveKubeconfigToSudoUser();
+        cgroups.create();
+        ClusterNetwork network = startNetwork();
+        startUplink(network);
+        startControlPlane(network);
+        for (LocalNode node : nodes()) {
+            node.boot();
+            network.connect(node.name(), node.namespaces());
+            if (node.updateResolvConf()) {
+                // The agent reads its upstream name servers when it starts.
+                processes.stop(List.of(ClusterProcesses.agentOf(node.name())), _ -> {});
+            }
+            node.startContainerd();
+        }
+        for (LocalNode node : nodes()) {
+            node.importOnce(archives);
+        }
+    }
+
+    private ClusterNetwork startNetwork() throws IOException, InterruptedException {
+        if (processes.find(NETWORK).isEmpty()) {
+            // Whatever still runs is tied to the lost namespace. Pods and containerd are not, and
+            // restarted agents restore the routes between the nodes.
+            var stale = new ArrayList<>(processes.controlPlaneNames());
+            cluster.layout().nodes().forEach(node -> stale.add(ClusterProcesses.agentOf(node)));
+            processes.stopServersLast(stale, _ -> {});
+        }
+        var placement = new Placement(cgroups.controlPlane(), List.of("unshare", "--net", "--"), 0);
+        ProcessHandle holder = starter.ensure(NETWORK, placement, List.of("sleep", "infinity"));
+        starter.await(NETWORK, () -> Namespaces.isInOtherNetwork(holder));
+        var network = new ClusterNetwork(Namespaces.of(holder), new AddressPlan(cluster.layout()));
+        network.configure();
+        return network;
+    }
+
+    private void startUplink(ClusterNetwork network) throws IOException, InterruptedException {
+        if (cluster.layout().uplink()) {
+            network.masqueradeUplink();
+            starter.ensure(
+                    UPLINK, Placement.onHost(cgroups.controlPlane()), network.uplinkCommand());
+            starter.await(UPLINK, network::hasUplink);
+        } else {
+            processes.stop(List.of(UPLINK), _ -> {});
+        }
+    }
+
+    private void startControlPlane(ClusterNetwork network)
+            throws IOException, InterruptedException {
+        var inside = Placement.inNetwork(cgroups.controlPlane(), network.namespaces());
+        for (var server : cluster.layout().servers()) {
+            starter.ensure(server.name(), inside, processes.command(server.name()));
+        }
+        starter.ensure(BALANCER, inside, processes.command(BALANCER));
+        starter.ensure(
+                RELAY,
+                Placement.onHost(cgroups.controlPlane()),
+                List.of(cluster.launcher().toString(), RELAY, "--dir=" + cluster.folder()));
+    }
+
+    /** Starts the agents that do not run, with a new bootstrap token. The API must be ready. */
+    public void startAgents(SSLContext adminTls, InstantSource clock)
+            throws IOException, InterruptedException {
+        var stopped = new ArrayList<LocalNode>();
+        for (LocalNode node : nodes()) {
+            if (starter.findAndReport(ClusterProcesses.agentOf(node.name())).isEmpty()) {
+                stopped.add(node);
+            }
+        }
+        if (!stopped.isEmpty()) {
+            String token = createToken(adminTls, clock);
+            String caHash = JoinTokens.caHash(cluster.admin().ca()).toString();
+            for (LocalNode node : stopped) {
+                node.startAgent(token, caHash);
+            }
+        }
+    }
+
+    private String createToken(SSLContext adminTls, InstantSource clock)
+            throws IOException, InterruptedException {
+        var servers =
+                cluster.layout().servers().stream()
+                        .map(server -> URI.create("https://" + server.api()))
+                        .toList();
+        try (var transport = new HttpTransport(HttpTransportConfig.of(servers, adminTls))) {
+            var expiration = Optional.of(clock.instant().plus(TOKEN_LIFETIME));
+            return JoinTokens.create(new ApiClient(transport), expiration).text();
+        } catch (ApiUnreachableException | ApiClientException e) {
+            throw new IOException("cannot create a bootstrap token: " + e.getMessage(), e);
+        }
+    }
+
+    /** Starts a server that waits to be added to the store. */
+    public void startJoining(String server) throws IOException, InterruptedException {
+        Prerequisites.requireRoot();
+        List<String> command = processes.joiningCommand(server);
+        ProcessHandle holder =
+                processes
+                        .find(NETWORK)
+                        .orElseThrow(
+                                () ->
+                                        new ConfigException(
+                                                "the cluster does not run; start it with: sudo ./trireme up"));
+        starter.start(
+                server,
+                Placement.inNetwork(cgroups.controlPlane(), Namespaces.of(holder)),
+                command);
+    }
+
+    /** Imports an archive into every node, and keeps it for later boots if all accept it. */
+    public void importImages(Path archive) throws IOException, InterruptedException {
+        Prerequisites.requireRoot();
+        for (LocalNode node : nodes()) {
+            node.requireContainerd();
+        }
+        try (var staged = images.stage(archive)) {
+            for (LocalNode node : nodes()) {
+                node.importArchive(staged.file());
+            }
+            staged.keep();
+            staged.names().forEach(name -> progress.accept(name, "imported"));
+        }
+    }
+
+    /** Powers the nodes off, stops the control plane, and removes all cgroups. */
+    public void stop(Consumer<String> stopped) throws IOException, InterruptedException {
+        Prerequisites.requireRoot();
+        for (LocalNode node : nodes()) {
+            boolean running = processes.find(node.name()).isPresent();
+            node.powerOff();
+            processes.stop(ClusterProcesses.namesOf(node.name()), _ -> {});
+            stopped.accept(node.name() + (running ? " stopped" : " was not running"));
+        }
+        processes.stopServersLast(processes.controlPlaneNames(), stopped);
+        cgroups.destroy();
+    }
+
+    /** The user who ran {@code sudo ./trireme up} wants to run kubectl without sudo. */
+    private void giveKubeconfigToSudoUser() throws IOException {
+        String user = System.getenv().getOrDefault("SUDO_UID", "");
+        if (user.matches("[0-9]{1,9}")) {
+            Files.setAttribute(
+                    cluster.kubeconfig(),
+                    "unix:uid",
+                    Integer.parseInt(user),
+                    LinkOption.NOFOLLOW_LINKS);
+        }
+    }
+
+    private List<LocalNode> nodes() throws IOException {
+        var nodes = new ArrayList<LocalNode>();
+        for (String name : cluster.layout().nodes()) {
+            nodes.add(new LocalNode(cluster, name, cgroups.node(name), starter));
+        }
+        return nodes;
+    }
+}
