@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 
 /**
- * A cluster of real processes that {@code ./trireme up} started: servers, balancer and hollow
- * nodes. Not for several threads at once, except {@link #kubectl} and the addresses.
+ * A cluster of real processes that {@code ./trireme up} started: servers, balancer and nodes. Not
+ * for several threads at once, except {@link #kubectl} and the addresses.
  */
 public final class RunningCluster implements AutoCloseable {
     private static final Duration SIGNAL_LIMIT = Duration.ofSeconds(10);
@@ -63,6 +63,16 @@ public final class RunningCluster implements AutoCloseable {
      */
     public static RunningCluster up(Path root, int servers, int nodes)
             throws IOException, InterruptedException {
+        return up(root, servers, nodes, "hollow");
+    }
+
+    /**
+     * Starts a cluster with the given kind of nodes.
+     *
+     * @param runtime {@code hollow} or {@code containerd}
+     */
+    public static RunningCluster up(Path root, int servers, int nodes, String runtime)
+            throws IOException, InterruptedException {
         var cluster = new RunningCluster(TriremeScript.require(), root.toAbsolutePath());
         Runtime.getRuntime().addShutdownHook(cluster.atExit);
         var result =
@@ -70,6 +80,7 @@ public final class RunningCluster implements AutoCloseable {
                         "up",
                         "--servers=" + servers,
                         "--nodes=" + nodes,
+                        "--runtime=" + runtime,
                         // Not the usual port: two clusters that start at once would both want it.
                         "--port=0");
         if (!result.success()) {
@@ -181,7 +192,7 @@ public final class RunningCluster implements AutoCloseable {
     /**
      * A process that runs.
      *
-     * @param name a server's, {@code balancer} or {@code hollow-nodes}
+     * @param name as {@code ./trireme up} prints it: {@code server-1}, {@code node-1-agent}, …
      */
     public ProcessHandle process(String name) throws IOException {
         String pid = Files.readString(pidFile(name)).strip().split(" ", 2)[0];
@@ -194,7 +205,8 @@ public final class RunningCluster implements AutoCloseable {
         return folder().resolve("run").resolve(name + ".pid");
     }
 
-    private Path folder() {
+    /** The cluster's directory. */
+    public Path folder() {
         return root.resolve("cluster");
     }
 
@@ -383,8 +395,12 @@ public final class RunningCluster implements AutoCloseable {
     private void removeAtExit() {
         killAll();
         try {
+            // Real nodes also have cgroups, and processes that do not name the directory.
+            if (Files.exists(folder().resolve("run/cgroups"))) {
+                trireme("down").requireSuccess();
+            }
             deleteTree(root);
-        } catch (IOException e) {
+        } catch (IOException | InterruptedException e) {
             System.err.println("could not delete " + root + ": " + e.getMessage());
         }
     }
