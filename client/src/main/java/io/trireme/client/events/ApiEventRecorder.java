@@ -103,15 +103,31 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
 
     @Override
     public void normal(HasMetadata about, String reason, String message) {
-        record(about, "Normal", reason, message);
+        record(about, "", "Normal", reason, message);
     }
 
     @Override
     public void warning(HasMetadata about, String reason, String message) {
-        record(about, "Warning", reason, message);
+        record(about, "", "Warning", reason, message);
     }
 
-    private void record(HasMetadata about, String type, String reason, String message) {
+    @Override
+    public EventRecorder forField(String fieldPath) {
+        return new EventRecorder() {
+            @Override
+            public void normal(HasMetadata about, String reason, String message) {
+                record(about, fieldPath, "Normal", reason, message);
+            }
+
+            @Override
+            public void warning(HasMetadata about, String reason, String message) {
+                record(about, fieldPath, "Warning", reason, message);
+            }
+        };
+    }
+
+    private void record(
+            HasMetadata about, String fieldPath, String type, String reason, String message) {
         var metadata = about.getMetadata();
         var reference =
                 new ObjectReferenceBuilder()
@@ -121,6 +137,7 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
                         .withName(metadata.getName())
                         .withUid(metadata.getUid())
                         .withResourceVersion(metadata.getResourceVersion())
+                        .withFieldPath(fieldPath.isEmpty() ? null : fieldPath)
                         .build();
         String key =
                 about.getKind()
@@ -129,7 +146,8 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
                         + "/"
                         + metadata.getName()
                         + "/"
-                        + metadata.getUid();
+                        + metadata.getUid()
+                        + fieldPath;
         String text =
                 message.length() <= MESSAGE_LENGTH_MAX
                         ? message

@@ -25,4 +25,14 @@ public interface EventRecorder {
 
     /** {@link #normal}, for something that needs attention. */
     void warning(HasMetadata about, String reason, String message);
+
+    /**
+     * A recorder whose Events are about one part of an object. A recorder that cannot name parts
+     * returns itself.
+     *
+     * @param fieldPath such as {@code spec.containers{web}}
+     */
+    default EventRecorder forField(String fieldPath) {
+        return this;
+    }
 }
