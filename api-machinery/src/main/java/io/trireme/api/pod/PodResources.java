@@ -2,9 +2,12 @@ package io.trireme.api.pod;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
 /** The effective resource requests of a pod, by which it is scheduled and admitted to a node. */
 public final class PodResources {
@@ -22,14 +25,26 @@ public final class PodResources {
      * @param defaults used for each container that does not request the resource
      */
     public static Amounts requests(Pod pod, Amounts defaults) {
+        return total(pod, defaults, ResourceRequirements::getRequests);
+    }
+
+    /** The limits, added up in the same way. A container without a limit adds nothing. */
+    public static Amounts limits(Pod pod) {
+        return total(pod, Amounts.NONE, ResourceRequirements::getLimits);
+    }
+
+    private static Amounts total(
+            Pod pod, Amounts defaults, Function<ResourceRequirements, Map<String, Quantity>> list) {
+        Function<ResourceRequirements, Amounts> amounts =
+                resources -> resources == null ? Amounts.NONE : Amounts.of(list.apply(resources));
         Amounts running = Amounts.NONE;
         for (Container container : orEmpty(pod.getSpec().getContainers())) {
-            running = running.plus(defaults.with(requests(container.getResources())));
+            running = running.plus(defaults.with(amounts.apply(container.getResources())));
         }
         Amounts sidecars = Amounts.NONE;
         Amounts starting = Amounts.NONE;
         for (Container container : orEmpty(pod.getSpec().getInitContainers())) {
-            Amounts own = defaults.with(requests(container.getResources()));
+            Amounts own = defaults.with(amounts.apply(container.getResources()));
             if ("Always".equals(container.getRestartPolicy())) {
                 sidecars = sidecars.plus(own);
                 starting = starting.max(sidecars);
@@ -39,12 +54,8 @@ public final class PodResources {
         }
         return running.plus(sidecars)
                 .max(starting)
-                .with(requests(pod.getSpec().getResources()))
+                .with(amounts.apply(pod.getSpec().getResources()))
                 .plus(Amounts.of(pod.getSpec().getOverhead()));
-    }
-
-    private static Amounts requests(ResourceRequirements resources) {
-        return resources == null ? Amounts.NONE : Amounts.of(resources.getRequests());
     }
 
     private static List<Container> orEmpty(List<Container> containers) {
