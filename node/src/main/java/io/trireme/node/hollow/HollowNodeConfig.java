@@ -2,6 +2,8 @@ package io.trireme.node.hollow;
 
 import static java.util.Objects.requireNonNull;
 
+import io.trireme.node.lease.NodeLease;
+
 import java.time.Duration;
 import java.util.Map;
 
@@ -18,7 +20,6 @@ public record HollowNodeConfig(
     public static final int INDEX_MAX = 4095;
 
     static final int PODS_MAX = 1_000;
-    static final int LEASE_SECONDS = 40;
     static final String CPU = "64";
     static final String MEMORY = "256Gi";
     static final String EPHEMERAL_STORAGE = "1Ti";
@@ -28,7 +29,7 @@ public record HollowNodeConfig(
         if (index < 0 || index > INDEX_MAX) {
             throw new IllegalArgumentException("index " + index + " not within 0.." + INDEX_MAX);
         }
-        if (!leaseRenewal.isPositive() || leaseRenewal.toSeconds() >= LEASE_SECONDS) {
+        if (!leaseRenewal.isPositive() || leaseRenewal.toSeconds() >= NodeLease.DURATION_SECONDS) {
             throw new IllegalArgumentException("lease renewal " + leaseRenewal);
         }
         labels = Map.copyOf(labels);

@@ -2,14 +2,12 @@ package io.trireme.node.hollow;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
-import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
-import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
-import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
+import io.trireme.node.lease.NodeLease;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,8 +15,6 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +27,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class NodeHeartbeat implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeHeartbeat.class);
-    private static final String LEASES = "kube-node-lease";
     private static final Duration STATUS_PERIOD = Duration.ofMinutes(5);
     private static final Duration RETRY = Duration.ofMillis(500);
 
@@ -39,6 +34,7 @@ final class NodeHeartbeat implements AutoCloseable {
     private final ApiClient client;
     private final String podRange;
     private final InstantSource clock;
+    private final NodeLease lease;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Thread thread;
     private Optional<Instant> statusWrittenAt = Optional.empty();
@@ -51,6 +47,7 @@ final class NodeHeartbeat implements AutoCloseable {
         this.client = client;
         this.podRange = podRange;
         this.clock = clock;
+        this.lease = new NodeLease(client, config.name(), clock);
         this.thread = Thread.ofVirtual().name("heartbeat-" + config.name()).unstarted(this::run);
     }
 
@@ -86,7 +83,7 @@ final class NodeHeartbeat implements AutoCloseable {
                                 : client.resource(Node.class)
                                         .create(NodeRegistration.node(config, podRange)));
             }
-            renewLease();
+            lease.renew(nodeUid);
             if (!lastFailure.isEmpty()) {
                 log.atInfo().addKeyValue("node", config.name()).log("heartbeat works again");
             }
@@ -139,36 +136,6 @@ final class NodeHeartbeat implements AutoCloseable {
                         Map.of("status", status));
         nodeUid = node.getMetadata().getUid();
         statusWrittenAt = Optional.of(clock.instant());
-    }
-
-    private void renewLease() throws InterruptedException {
-        var leases = client.resource(Lease.class);
-        Optional<Lease> lease = leases.find(LEASES, config.name());
-        ZonedDateTime now = ZonedDateTime.ofInstant(clock.instant(), ZoneOffset.UTC);
-        if (lease.isEmpty()) {
-            leases.create(
-                    new LeaseBuilder()
-                            .withNewMetadata()
-                            .withNamespace(LEASES)
-                            .withName(config.name())
-                            .withOwnerReferences(
-                                    new OwnerReferenceBuilder()
-                                            .withApiVersion("v1")
-                                            .withKind("Node")
-                                            .withName(config.name())
-                                            .withUid(nodeUid)
-                                            .build())
-                            .endMetadata()
-                            .withNewSpec()
-                            .withHolderIdentity(config.name())
-                            .withLeaseDurationSeconds(HollowNodeConfig.LEASE_SECONDS)
-                            .withRenewTime(now)
-                            .endSpec()
-                            .build());
-            return;
-        }
-        leases.update(
-                new LeaseBuilder(lease.get()).editSpec().withRenewTime(now).endSpec().build());
     }
 
     @Override

@@ -1,0 +1,59 @@
+package io.trireme.node.lease;
+
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
+import io.trireme.client.ApiClient;
+import io.trireme.client.ResourceClient;
+
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.Optional;
+
+/** A node's Lease in {@code kube-node-lease}, which is its heartbeat (KEP-589). For one thread. */
+public final class NodeLease {
+    public static final int DURATION_SECONDS = 40;
+    private static final String NAMESPACE = "kube-node-lease";
+
+    private final ResourceClient<Lease> leases;
+    private final String nodeName;
+    private final InstantSource clock;
+
+    /** The last response, which saves a read. Empty after a failure. */
+    private Optional<Lease> known = Optional.empty();
+
+    public NodeLease(ApiClient client, String nodeName, InstantSource clock) {
+        this.leases = client.resource(Lease.class);
+        this.nodeName = nodeName;
+        this.clock = clock;
+    }
+
+    /** Renews the Lease, or creates it. The Node with this uid owns it. */
+    public void renew(String nodeUid) throws InterruptedException {
+        Optional<Lease> stored = known.isPresent() ? known : leases.find(NAMESPACE, nodeName);
+        known = Optional.empty();
+        Lease lease = stored.orElseGet(this::empty);
+        var owner = new OwnerReference();
+        owner.setApiVersion("v1");
+        owner.setKind("Node");
+        owner.setName(nodeName);
+        owner.setUid(nodeUid);
+        lease.getMetadata().setOwnerReferences(List.of(owner));
+        lease.setSpec(new LeaseSpec());
+        lease.getSpec().setHolderIdentity(nodeName);
+        lease.getSpec().setLeaseDurationSeconds(DURATION_SECONDS);
+        lease.getSpec().setRenewTime(ZonedDateTime.ofInstant(clock.instant(), ZoneOffset.UTC));
+        known = Optional.of(stored.isPresent() ? leases.update(lease) : leases.create(lease));
+    }
+
+    private Lease empty() {
+        var lease = new Lease();
+        lease.setMetadata(new ObjectMeta());
+        lease.getMetadata().setNamespace(NAMESPACE);
+        lease.getMetadata().setName(nodeName);
+        return lease;
+    }
+}

@@ -1,0 +1,2 @@
+/** The heartbeat that real and hollow nodes share. */
+package io.trireme.node.lease;
