@@ -1,0 +1,67 @@
+package io.trireme.node.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The fields of a pod that the kubelet cannot honour. Each is reported in an Event. */
+public final class UnsupportedFields {
+    private UnsupportedFields() {}
+
+    /** The fields without which the pod would be unsafe or broken. It does not start. */
+    public static List<String> blocking(Pod pod, boolean imageVolumes) {
+        var fields = new ArrayList<String>();
+        PodSpec spec = pod.getSpec();
+        if (Boolean.FALSE.equals(spec.getHostUsers())) {
+            fields.add("spec.hostUsers: false");
+        }
+        if (!spec.getResourceClaims().isEmpty()) {
+            fields.add("spec.resourceClaims");
+        }
+        for (var volume : spec.getVolumes()) {
+            if (volume.getImage() != null && !imageVolumes) {
+                fields.add("spec.volumes{" + volume.getName() + "}.image (needs containerd 2.1)");
+            }
+        }
+        for (var container : PodContainer.of(pod)) {
+            String path = container.fieldPath();
+            if (!container.spec().getVolumeDevices().isEmpty()) {
+                fields.add(path + ".volumeDevices");
+            }
+            if (container.spec().getRestartPolicyRules().stream()
+                    .anyMatch(rule -> !"Restart".equals(rule.getAction()))) {
+                fields.add(path + ".restartPolicyRules with an action other than Restart");
+            }
+        }
+        return fields;
+    }
+
+    /** The fields that have no effect. The pod runs without them. */
+    public static List<String> ignored(Pod pod) {
+        var fields = new ArrayList<String>();
+        for (var container : PodContainer.of(pod)) {
+            for (String name : ResourceLimits.requirements(container.spec()).getLimits().keySet()) {
+                if (name.equals("ephemeral-storage") || name.startsWith("hugepages-")) {
+                    fields.add(container.fieldPath() + ".resources.limits." + name);
+                }
+            }
+        }
+        for (var volume : pod.getSpec().getVolumes()) {
+            var emptyDir = volume.getEmptyDir();
+            if (emptyDir != null
+                    && emptyDir.getSizeLimit() != null
+                    && !"Memory".equals(emptyDir.getMedium())) {
+                fields.add("spec.volumes{" + volume.getName() + "}.emptyDir.sizeLimit");
+            }
+        }
+        for (String key :
+                List.of("kubernetes.io/ingress-bandwidth", "kubernetes.io/egress-bandwidth")) {
+            if (pod.getMetadata().getAnnotations().containsKey(key)) {
+                fields.add("the annotation " + key);
+            }
+        }
+        return fields;
+    }
+}
