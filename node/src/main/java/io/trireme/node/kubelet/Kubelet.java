@@ -1,0 +1,74 @@
+package io.trireme.node.kubelet;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.informer.Informer;
+import io.trireme.client.informer.InformerOptions;
+import io.trireme.node.NodeContext;
+import io.trireme.node.cri.ContainerRuntime;
+import io.trireme.node.kubelet.runtime.RuntimeMonitor;
+import io.trireme.node.kubelet.status.Machine;
+import io.trireme.node.kubelet.status.NodeStatusReporter;
+import io.trireme.node.kubelet.worker.PodWorkers;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The kubelet's wiring. Closing it leaves all containers running. */
+public final class Kubelet implements RunningPods, AutoCloseable {
+    private final RuntimeMonitor monitor;
+    private final PodWorkers workers;
+    private final NodeStatusReporter reporter;
+
+    private Kubelet(RuntimeMonitor monitor, PodWorkers workers, NodeStatusReporter reporter) {
+        this.monitor = monitor;
+        this.workers = workers;
+        this.reporter = reporter;
+    }
+
+    /** Returns at once. Pods are synced as soon as the API server and the runtime respond. */
+    public static Kubelet open(
+            KubeletConfig config, NodeContext context, ContainerRuntime runtime) {
+        var machine = Machine.read(config.rootDirectory(), config.maxPods());
+        Informer<Node> node =
+                context.informers()
+                        .informer(
+                                Node.class,
+                                InformerOptions.fields("metadata.name=" + context.nodeName()));
+        var monitor = new RuntimeMonitor(runtime, context.metrics());
+        var workers = new PodWorkers(config, context, runtime, monitor, node, machine.capacity());
+        var reporter = new NodeStatusReporter(config, context, runtime, monitor, node, machine);
+        monitor.start(workers::runtimeChanged, reporter::wake);
+        workers.start();
+        reporter.start();
+        return new Kubelet(monitor, workers, reporter);
+    }
+
+    /** The reasons for which the node cannot run pods; empty when it is healthy. */
+    public List<String> healthProblems() {
+        return monitor.health().runtimeProblem().stream().toList();
+    }
+
+    @Override
+    public List<Pod> pods() {
+        return workers.pods();
+    }
+
+    @Override
+    public Optional<Pod> findPod(String namespace, String name) {
+        return workers.findPod(new ObjectKey(namespace, name));
+    }
+
+    @Override
+    public Optional<String> findSandboxId(String podUid) {
+        return workers.findSandboxId(podUid);
+    }
+
+    @Override
+    public void close() {
+        reporter.close();
+        workers.close();
+        monitor.close();
+    }
+}

@@ -1,0 +1,69 @@
+package io.trireme.node.kubelet.cgroup;
+
+import io.trireme.node.kubelet.pod.ResourceLimits;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The mounted cgroup hierarchies, of version 1 or 2. Paths are relative to a hierarchy's root. */
+final class CgroupFileSystem {
+    private final Path mount;
+    private final boolean unified;
+
+    CgroupFileSystem(Path mount) {
+        this.mount = mount;
+        this.unified = Files.exists(mount.resolve("cgroup.controllers"));
+    }
+
+    /** Creates a cgroup whose parent exists, and sets its limits. */
+    void apply(Path cgroup, ResourceLimits limits) throws IOException {
+        long quota = limits.cpuQuotaMicros();
+        long memory = limits.memoryBytes();
+        if (unified) {
+            Path directory = Files.createDirectories(mount.resolve(cgroup));
+            Files.writeString(directory.resolveSibling("cgroup.subtree_control"), "+cpu +memory");
+            write(directory, "cpu.weight", 1 + (limits.cpuShares() - 2) * 9999 / 262_142);
+            write(
+                    directory,
+                    "cpu.max",
+                    (quota == 0 ? "max" : quota) + " " + ResourceLimits.CPU_PERIOD_MICROS);
+            write(directory, "memory.max", memory == 0 ? "max" : memory);
+        } else {
+            Path cpu = Files.createDirectories(mount.resolve("cpu").resolve(cgroup));
+            write(cpu, "cpu.shares", limits.cpuShares());
+            write(cpu, "cpu.cfs_quota_us", quota == 0 ? -1 : quota);
+            Path directory = Files.createDirectories(mount.resolve("memory").resolve(cgroup));
+            write(directory, "memory.limit_in_bytes", memory == 0 ? -1 : memory);
+        }
+    }
+
+    /** Removes a cgroup and its children from every hierarchy. It fails while a process is left. */
+    void remove(Path cgroup) throws IOException {
+        for (Path hierarchy : unified ? List.of(mount) : directories(mount)) {
+            removeTree(hierarchy.resolve(cgroup));
+        }
+    }
+
+    private static void removeTree(Path cgroup) throws IOException {
+        if (Files.isDirectory(cgroup)) {
+            for (Path child : directories(cgroup)) {
+                removeTree(child);
+            }
+            Files.deleteIfExists(cgroup);
+        }
+    }
+
+    private static List<Path> directories(Path parent) throws IOException {
+        try (var entries = Files.list(parent)) {
+            return entries.filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
+                    .toList();
+        }
+    }
+
+    private static void write(Path directory, String file, Object value) throws IOException {
+        Files.writeString(directory.resolve(file), value.toString());
+    }
+}

@@ -1,0 +1,101 @@
+package io.trireme.node.kubelet.image;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.events.EventRecorder;
+import io.trireme.node.cri.ContainerRuntime;
+import io.trireme.node.cri.CriException;
+import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.reference.ReferencedObjects;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+
+/** The node's pulls. Each blocks its caller. */
+public final class ImagePuller {
+    private static final int PARALLEL_PULLS_MAX = 5;
+
+    private final ContainerRuntime runtime;
+    private final ReferencedObjects references;
+    private final Semaphore slots = new Semaphore(PARALLEL_PULLS_MAX, true);
+
+    public ImagePuller(ContainerRuntime runtime, ReferencedObjects references) {
+        this.runtime = runtime;
+        this.references = references;
+    }
+
+    Optional<Cri.Image> findPresent(String image) throws InterruptedException {
+        return runtime.findImage(image);
+    }
+
+    /**
+     * Pulls with each matching credential of the pod until one works.
+     *
+     * @throws CriException the last attempt's failure
+     */
+    Cri.Image pull(Pod pod, String image, Cri.PodSandboxConfig sandbox, EventRecorder events)
+            throws InterruptedException {
+        var request =
+                Cri.PullImageRequest.newBuilder()
+                        .setImage(
+                                Cri.ImageSpec.newBuilder()
+                                        .setImage(image)
+                                        .setUserSpecifiedImage(image))
+                        .setSandboxConfig(sandbox);
+        Iterator<Cri.AuthConfig> credentials = credentials(pod, image, events).iterator();
+        slots.acquire();
+        try {
+            while (true) {
+                if (credentials.hasNext()) {
+                    request.setAuth(credentials.next());
+                }
+                try {
+                    return runtime.findImage(runtime.pullImage(request.build()))
+                            .orElseThrow(
+                                    () ->
+                                            new CriException(
+                                                    CriException.Kind.NOT_FOUND,
+                                                    "NotFound",
+                                                    "the image was removed after its pull"));
+                } catch (CriException e) {
+                    if (!credentials.hasNext()) {
+                        throw e;
+                    }
+                }
+            }
+        } finally {
+            slots.release();
+        }
+    }
+
+    private List<Cri.AuthConfig> credentials(Pod pod, String image, EventRecorder events)
+            throws InterruptedException {
+        var reference = ImageReference.parse(image).orElseThrow();
+        var credentials = new ArrayList<Cri.AuthConfig>();
+        for (var name : pod.getSpec().getImagePullSecrets()) {
+            if (name.getName() == null) {
+                continue;
+            }
+            try {
+                Secret secret =
+                        references
+                                .findSecret(pod.getMetadata().getNamespace(), name.getName())
+                                .orElseThrow(
+                                        () -> new IllegalArgumentException("it does not exist"));
+                credentials.addAll(PullSecrets.credentials(secret, reference));
+            } catch (IllegalArgumentException | ApiClientException | ApiUnreachableException e) {
+                events.warning(
+                        pod,
+                        "FailedToRetrieveImagePullSecret",
+                        "Unable to retrieve some image pull secrets (%s): %s; attempting to pull the image may not succeed."
+                                .formatted(name.getName(), e.getMessage()));
+            }
+        }
+        return credentials;
+    }
+}

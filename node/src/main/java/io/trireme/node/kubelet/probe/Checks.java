@@ -1,0 +1,178 @@
+package io.trireme.node.kubelet.probe;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.GRPCAction;
+import io.fabric8.kubernetes.api.model.LifecycleHandler;
+import io.fabric8.kubernetes.api.model.Probe;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.trireme.node.cri.ContainerRuntime;
+import io.trireme.node.cri.CriException;
+import io.trireme.node.kubelet.env.VariableExpansion;
+import io.trireme.node.kubelet.pod.PodPlan;
+import io.trireme.node.kubelet.probe.v1.GrpcHealth;
+import io.trireme.node.kubelet.probe.v1.HealthGrpc;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+
+/** The actions of probes and hooks. Each blocks for at most its timeout. */
+public final class Checks {
+    static final int OUTPUT_BYTES_MAX = 10 * 1024;
+
+    private final ContainerRuntime runtime;
+    private final EventLoopGroup eventLoops;
+    private final HttpGet http;
+
+    public Checks(ContainerRuntime runtime, EventLoopGroup eventLoops) {
+        this.runtime = runtime;
+        this.eventLoops = eventLoops;
+        this.http = new HttpGet(eventLoops);
+    }
+
+    CheckResult probe(Probe probe, CheckTarget target) throws InterruptedException {
+        var timeout =
+                Duration.ofSeconds(Math.max(1, requireNonNullElse(probe.getTimeoutSeconds(), 1)));
+        try {
+            if (probe.getExec() != null) {
+                return exec(
+                        target,
+                        expandLiterals(probe.getExec().getCommand(), target.spec()),
+                        timeout);
+            }
+            if (probe.getHttpGet() != null) {
+                int status = http.status(probe.getHttpGet(), target, "kube-probe/1.36", timeout);
+                return status >= 200 && status < 400
+                        ? CheckResult.SUCCESS
+                        : CheckResult.failure("HTTP probe failed with statuscode: " + status);
+            }
+            if (probe.getTcpSocket() != null) {
+                var action = probe.getTcpSocket();
+                return connect(
+                        target.host(action.getHost()), target.port(action.getPort()), timeout);
+            }
+            return grpc(probe.getGrpc(), target, timeout);
+        } catch (IOException e) {
+            return CheckResult.failure(e.getMessage());
+        } catch (IllegalArgumentException e) {
+            return new CheckResult(CheckResult.Outcome.UNKNOWN, e.getMessage());
+        }
+    }
+
+    /** Runs a postStart or preStop hook. As in Kubernetes, any HTTP response is a success. */
+    public CheckResult hook(LifecycleHandler hook, CheckTarget target, Duration timeout)
+            throws InterruptedException {
+        try {
+            if (hook.getExec() != null) {
+                return exec(target, hook.getExec().getCommand(), timeout);
+            }
+            if (hook.getHttpGet() != null) {
+                int _ = http.status(hook.getHttpGet(), target, "kube-lifecycle/1.36", timeout);
+                return CheckResult.SUCCESS;
+            }
+            if (hook.getSleep() != null) {
+                Thread.sleep(
+                        Collections.min(
+                                List.of(PodPlan.seconds(hook.getSleep().getSeconds()), timeout)));
+                return CheckResult.SUCCESS;
+            }
+            return CheckResult.failure("a hook cannot be a tcpSocket");
+        } catch (IOException | IllegalArgumentException e) {
+            return CheckResult.failure(e.getMessage());
+        }
+    }
+
+    private CheckResult exec(CheckTarget target, List<String> command, Duration timeout)
+            throws InterruptedException {
+        var wholeSeconds = Duration.ofSeconds(Math.max(1, Math.ceilDiv(timeout.toMillis(), 1000)));
+        try {
+            var response = runtime.execSync(target.containerId(), command, wholeSeconds);
+            var output = response.getStdout().concat(response.getStderr());
+            return response.getExitCode() == 0
+                    ? CheckResult.SUCCESS
+                    : CheckResult.failure(
+                            output.substring(0, Math.min(output.size(), OUTPUT_BYTES_MAX))
+                                    .toStringUtf8());
+        } catch (CriException e) {
+            // Only the runtime's own verdict is a timeout. A hanging runtime must not kill pods.
+            if (e.kind() == CriException.Kind.DEADLINE_EXCEEDED
+                    && e.description().contains("timeout")) {
+                return CheckResult.failure(
+                        "command timed out: \"%s\" timed out after %ds"
+                                .formatted(String.join(" ", command), wholeSeconds.toSeconds()));
+            }
+            return new CheckResult(CheckResult.Outcome.UNKNOWN, e.getMessage());
+        }
+    }
+
+    /** A probe's command can use the variables that have a literal value. */
+    private static List<String> expandLiterals(List<String> command, Container container) {
+        var variables = new HashMap<String, String>();
+        container
+                .getEnv()
+                .forEach(
+                        env ->
+                                variables.put(
+                                        env.getName(), requireNonNullElse(env.getValue(), "")));
+        return command.stream().map(word -> VariableExpansion.expand(word, variables)).toList();
+    }
+
+    private static CheckResult connect(String host, int port, Duration timeout)
+            throws InterruptedException {
+        try (var socket = new Socket()) {
+            socket.connect(
+                    new InetSocketAddress(host, port),
+                    (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE));
+            return CheckResult.SUCCESS;
+        } catch (IOException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException("probe canceled");
+            }
+            return CheckResult.failure(
+                    "dial tcp " + host + ":" + port + ": " + HttpGet.describe(e));
+        }
+    }
+
+    private CheckResult grpc(GRPCAction action, CheckTarget target, Duration timeout)
+            throws InterruptedException {
+        var channel =
+                NettyChannelBuilder.forAddress(
+                                new InetSocketAddress(target.host(""), action.getPort()))
+                        .eventLoopGroup(eventLoops)
+                        .channelType(NioSocketChannel.class)
+                        .usePlaintext()
+                        .userAgent("kube-probe/1.36")
+                        .directExecutor()
+                        .build();
+        try {
+            var request =
+                    GrpcHealth.HealthCheckRequest.newBuilder()
+                            .setService(requireNonNullElse(action.getService(), ""));
+            var status =
+                    HealthGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(timeout)
+                            .check(request.build())
+                            .getStatus();
+            return status == GrpcHealth.HealthCheckResponse.ServingStatus.SERVING
+                    ? CheckResult.SUCCESS
+                    : CheckResult.failure(
+                            "service unhealthy (responded with \"" + status.name() + "\")");
+        } catch (StatusRuntimeException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException("probe canceled");
+            }
+            return CheckResult.failure("error: health rpc probe failed: " + e.getMessage());
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+}

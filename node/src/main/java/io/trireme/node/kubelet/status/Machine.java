@@ -1,0 +1,105 @@
+package io.trireme.node.kubelet.status;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fabric8.kubernetes.api.model.NodeSystemInfo;
+import io.fabric8.kubernetes.api.model.Quantity;
+
+import java.io.BufferedInputStream;
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The facts of this machine that do not change while the agent runs.
+ *
+ * @param info without the runtime's version
+ */
+public record Machine(Map<String, Quantity> capacity, NodeSystemInfo info) {
+    private static final String KUBELET_VERSION = "v1.36.2+trireme";
+
+    /** The resources that are running out. The kubelet reports them; it evicts nothing yet. */
+    record Pressure(boolean memory, boolean disk, boolean pids) {
+        private static final long MEMORY_KIB_MIN = 100 << 10;
+        private static final long DISK_BYTES_MIN = 100 << 20;
+        private static final long PIDS_MIN = 100;
+
+        static Pressure read(Path rootDirectory) {
+            long threads = number("/proc/loadavg", "/(\\d+)");
+            return new Pressure(
+                    number("/proc/meminfo", "MemAvailable:\\s+(\\d+)") < MEMORY_KIB_MIN,
+                    rootDirectory.toFile().getUsableSpace() < DISK_BYTES_MIN,
+                    number("/proc/sys/kernel/pid_max", "(\\d+)") - threads < PIDS_MIN);
+        }
+    }
+
+    /** Reads the facts, and creates the kubelet's directory. */
+    public static Machine read(Path rootDirectory, int maxPods) {
+        try {
+            Files.createDirectories(rootDirectory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(
+                    "cannot create the kubelet's directory " + rootDirectory, e);
+        }
+        long cores =
+                text("/proc/cpuinfo").lines().filter(line -> line.startsWith("processor")).count();
+        var capacity = new TreeMap<String, Quantity>();
+        capacity.put("cpu", quantity(String.valueOf(cores)));
+        capacity.put("memory", quantity(number("/proc/meminfo", "MemTotal:\\s+(\\d+)") + "Ki"));
+        capacity.put(
+                "ephemeral-storage",
+                quantity(rootDirectory.toFile().getTotalSpace() / 1024 + "Ki"));
+        capacity.put("pods", quantity(String.valueOf(maxPods)));
+        var info = new NodeSystemInfo();
+        info.setOperatingSystem("linux");
+        info.setArchitecture(System.getProperty("os.arch").replace("aarch64", "arm64"));
+        info.setKernelVersion(System.getProperty("os.version"));
+        info.setOsImage(
+                find("/etc/os-release", "(?m)^PRETTY_NAME=\"?([^\"\\n]*)").orElse("Unknown"));
+        info.setMachineID(text("/etc/machine-id").strip());
+        info.setSystemUUID(text("/sys/class/dmi/id/product_uuid").strip());
+        info.setBootID(text("/proc/sys/kernel/random/boot_id").strip());
+        info.setKubeletVersion(KUBELET_VERSION);
+        info.setKubeProxyVersion("");
+        return new Machine(Collections.unmodifiableMap(capacity), info);
+    }
+
+    /** In the form that the API server stores, so that an unchanged status compares equal. */
+    private static Quantity quantity(String text) {
+        return new Quantity(io.trireme.api.quantity.Quantity.canonical(text));
+    }
+
+    private static long number(String file, String regex) {
+        return Long.parseLong(
+                find(file, regex)
+                        .orElseThrow(() -> new IllegalStateException("cannot read " + file)));
+    }
+
+    private static Optional<String> find(String file, String regex) {
+        return Pattern.compile(regex)
+                .matcher(text(file))
+                .results()
+                .findFirst()
+                .map(match -> match.group(1));
+    }
+
+    /** Empty for a file that this machine does not have. */
+    private static String text(String file) {
+        // One read: a sysctl file ends after the first, however short that is.
+        try (var in = new BufferedInputStream(new FileInputStream(file))) {
+            return new String(in.readAllBytes(), UTF_8);
+        } catch (FileNotFoundException _) {
+            return "";
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
+        }
+    }
+}

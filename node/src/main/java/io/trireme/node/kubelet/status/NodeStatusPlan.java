@@ -1,0 +1,169 @@
+package io.trireme.node.kubelet.status;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.ContainerImage;
+import io.fabric8.kubernetes.api.model.DaemonEndpoint;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
+import io.fabric8.kubernetes.api.model.NodeCondition;
+import io.fabric8.kubernetes.api.model.NodeDaemonEndpoints;
+import io.fabric8.kubernetes.api.model.NodeSpec;
+import io.fabric8.kubernetes.api.model.NodeStatus;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.trireme.client.json.ObjectCodec;
+import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.KubeletConfig;
+import io.trireme.node.kubelet.pod.Problem;
+import io.trireme.node.kubelet.runtime.RuntimeHealth;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The Node object and the status that the kubelet wants. Pure. */
+record NodeStatusPlan(String name, String address, KubeletConfig config, Machine machine) {
+    private static final int IMAGES_MAX = 50;
+    private static final int IMAGE_NAMES_MAX = 5;
+
+    Map<String, String> labels() {
+        var labels = new TreeMap<>(config.nodeLabels());
+        labels.put("kubernetes.io/hostname", name);
+        for (String prefix : List.of("kubernetes.io/", "beta.kubernetes.io/")) {
+            labels.put(prefix + "os", machine.info().getOperatingSystem());
+            labels.put(prefix + "arch", machine.info().getArchitecture());
+        }
+        return labels;
+    }
+
+    Node newNode() {
+        var node = new Node();
+        node.setMetadata(new ObjectMeta());
+        node.getMetadata().setName(name);
+        node.getMetadata().setLabels(labels());
+        node.setSpec(new NodeSpec());
+        node.getSpec().setTaints(config.taints());
+        node.setStatus(new NodeStatus());
+        return node;
+    }
+
+    /**
+     * The stored status with the kubelet's fields replaced. Extended resources and the conditions
+     * of others stay, and so do heartbeat times: an unchanged node gives an equal status.
+     */
+    NodeStatus status(
+            NodeStatus stored,
+            RuntimeHealth health,
+            Machine.Pressure pressure,
+            Optional<List<Cri.Image>> images,
+            String now) {
+        var status = ObjectCodec.copy(stored);
+        status.getCapacity().putAll(machine.capacity());
+        status.setAllocatable(status.getCapacity());
+        status.setAddresses(
+                List.of(new NodeAddress(address, "InternalIP"), new NodeAddress(name, "Hostname")));
+        status.setDaemonEndpoints(new NodeDaemonEndpoints(new DaemonEndpoint(config.port())));
+        status.setDeclaredFeatures(List.of("ExtendWebSocketsToKubelet"));
+        status.setNodeInfo(ObjectCodec.copy(machine.info()));
+        status.getNodeInfo()
+                .setContainerRuntimeVersion(
+                        health.info()
+                                .map(
+                                        info ->
+                                                info.name()
+                                                        + "://"
+                                                        + info.version().replaceFirst("^v", ""))
+                                .orElse("Unknown"));
+        images.ifPresent(present -> status.setImages(largest(present)));
+        var conditions = new Conditions(status.getConditions(), now);
+        conditions.set(
+                "MemoryPressure",
+                pressure.memory(),
+                new Problem(
+                        "KubeletHasInsufficientMemory",
+                        "kubelet has insufficient memory available"),
+                new Problem(
+                        "KubeletHasSufficientMemory", "kubelet has sufficient memory available"));
+        conditions.set(
+                "DiskPressure",
+                pressure.disk(),
+                new Problem("KubeletHasDiskPressure", "kubelet has disk pressure"),
+                new Problem("KubeletHasNoDiskPressure", "kubelet has no disk pressure"));
+        conditions.set(
+                "PIDPressure",
+                pressure.pids(),
+                new Problem("KubeletHasInsufficientPID", "kubelet has insufficient PID available"),
+                new Problem("KubeletHasSufficientPID", "kubelet has sufficient PID available"));
+        conditions.set(
+                "Ready",
+                health.problems().isEmpty(),
+                new Problem("KubeletReady", "kubelet is posting ready status"),
+                new Problem("KubeletNotReady", String.join(", ", health.problems())));
+        return status;
+    }
+
+    /** Sets the heartbeat time of the kubelet's conditions, before a write. */
+    static void stamp(NodeStatus status, String now) {
+        status.getConditions().stream()
+                .filter(
+                        condition ->
+                                requireNonNullElse(condition.getReason(), "").startsWith("Kubelet"))
+                .forEach(condition -> condition.setLastHeartbeatTime(now));
+    }
+
+    static boolean isReady(NodeStatus status) {
+        return status.getConditions().stream()
+                .anyMatch(
+                        condition ->
+                                "Ready".equals(condition.getType())
+                                        && "True".equals(condition.getStatus()));
+    }
+
+    private static List<ContainerImage> largest(List<Cri.Image> images) {
+        return images.stream()
+                .sorted(
+                        Comparator.comparingLong(Cri.Image::getSize)
+                                .reversed()
+                                .thenComparing(Cri.Image::getId))
+                .limit(IMAGES_MAX)
+                .map(
+                        image ->
+                                new ContainerImage(
+                                        Stream.concat(
+                                                        image.getRepoDigestsList().stream()
+                                                                .sorted(),
+                                                        image.getRepoTagsList().stream().sorted())
+                                                .limit(IMAGE_NAMES_MAX)
+                                                .toList(),
+                                        image.getSize()))
+                .toList();
+    }
+
+    private record Conditions(List<NodeCondition> all, String now) {
+        void set(String type, boolean holds, Problem ifTrue, Problem ifFalse) {
+            NodeCondition condition =
+                    all.stream()
+                            .filter(one -> type.equals(one.getType()))
+                            .findFirst()
+                            .orElseGet(() -> add(type));
+            String value = holds ? "True" : "False";
+            if (!value.equals(condition.getStatus())) {
+                condition.setStatus(value);
+                condition.setLastTransitionTime(now);
+            }
+            Problem why = holds ? ifTrue : ifFalse;
+            condition.setReason(why.reason());
+            condition.setMessage(why.message());
+        }
+
+        private NodeCondition add(String type) {
+            var condition = new NodeCondition();
+            condition.setType(type);
+            all.add(condition);
+            return condition;
+        }
+    }
+}

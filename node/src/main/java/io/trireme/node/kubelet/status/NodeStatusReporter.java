@@ -1,0 +1,229 @@
+package io.trireme.node.kubelet.status;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeStatus;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.PatchType;
+import io.trireme.client.ResourceClient;
+import io.trireme.client.informer.EventHandler;
+import io.trireme.client.informer.Informer;
+import io.trireme.client.json.ObjectCodec;
+import io.trireme.client.retry.RestartingThread;
+import io.trireme.node.NodeContext;
+import io.trireme.node.cri.ContainerRuntime;
+import io.trireme.node.cri.CriException;
+import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.KubeletConfig;
+import io.trireme.node.kubelet.runtime.RuntimeHealth;
+import io.trireme.node.kubelet.runtime.RuntimeMonitor;
+import io.trireme.node.kubelet.task.Deadline;
+import io.trireme.node.kubelet.task.Tasks;
+import io.trireme.node.kubelet.task.Wakeup;
+import io.trireme.node.lease.NodeLease;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The registration of the node, its status and its Lease. The Lease has a thread of its own, so a
+ * slow runtime cannot make the node look dead.
+ */
+public final class NodeStatusReporter implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(NodeStatusReporter.class);
+    private static final Duration PERIOD = Duration.ofSeconds(10);
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    /** An unchanged status is written this often; the Lease is the heartbeat. */
+    private static final Duration REPORT_PERIOD = Duration.ofMinutes(5);
+
+    /** The time that a restarted agent gives the runtime before it reports the node not ready. */
+    private static final Duration START_GRACE = Duration.ofSeconds(15);
+
+    private final NodeContext context;
+    private final ContainerRuntime runtime;
+    private final RuntimeMonitor monitor;
+    private final Informer<Node> informer;
+    private final ResourceClient<Node> nodes;
+    private final NodeStatusPlan plan;
+    private final NodeLease lease;
+    private final Tasks tasks = new Tasks();
+    private final Wakeup statusWakeup = new Wakeup();
+    private final Wakeup leaseWakeup = new Wakeup();
+    private final Deadline startGrace = Deadline.in(START_GRACE);
+
+    /** Empty until the node is registered. */
+    private volatile String nodeUid = "";
+
+    private Deadline nextReport = Deadline.now();
+
+    public NodeStatusReporter(
+            KubeletConfig config,
+            NodeContext context,
+            ContainerRuntime runtime,
+            RuntimeMonitor monitor,
+            Informer<Node> informer,
+            Machine machine) {
+        this.context = context;
+        this.runtime = runtime;
+        this.monitor = monitor;
+        this.informer = informer;
+        this.nodes = context.client().resource(Node.class);
+        this.plan =
+                new NodeStatusPlan(
+                        context.nodeName(),
+                        context.nodeAddress().getHostAddress(),
+                        config,
+                        machine);
+        this.lease = new NodeLease(context.client(), context.nodeName(), context.clock());
+    }
+
+    public void start() {
+        informer.addHandler(new NodeHandler());
+        tasks.start("node-status", () -> repeat("status", statusWakeup, this::syncStatus));
+        tasks.start("node-lease", () -> repeat("lease", leaseWakeup, this::renewLease));
+    }
+
+    /** Has the status checked now. */
+    public void wake() {
+        statusWakeup.signal();
+    }
+
+    private void repeat(String object, Wakeup wakeup, RestartingThread.Work step)
+            throws InterruptedException {
+        String lastError = "";
+        while (true) {
+            try {
+                step.run();
+                if (!lastError.isEmpty()) {
+                    log.atInfo().addKeyValue("object", object).log("node update succeeded again");
+                }
+                lastError = "";
+            } catch (RuntimeException e) {
+                if (e instanceof ApiClientException rejected && rejected.isConflict()) {
+                    log.atDebug().addKeyValue("object", object).log("node update lost a race");
+                } else if (!e.toString().equals(lastError)) {
+                    lastError = e.toString();
+                    log.atWarn()
+                            .addKeyValue("object", object)
+                            .addKeyValue("reason", lastError)
+                            .log("node update failed, will retry");
+                }
+                wakeup.signalAfter(RETRY);
+            }
+            wakeup.await(PERIOD);
+        }
+    }
+
+    private void renewLease() throws InterruptedException {
+        if (!nodeUid.isEmpty()) {
+            lease.renew(nodeUid);
+        }
+    }
+
+    private void syncStatus() throws InterruptedException {
+        Node node = register();
+        NodeStatus stored = node.getStatus();
+        RuntimeHealth health = monitor.health();
+        if (NodeStatusPlan.isReady(stored) && health.info().isEmpty() && !startGrace.passed()) {
+            return;
+        }
+        String now = context.clock().instant().truncatedTo(ChronoUnit.SECONDS).toString();
+        NodeStatus status =
+                plan.status(
+                        stored,
+                        health,
+                        Machine.Pressure.read(plan.config().rootDirectory()),
+                        findImages(health),
+                        now);
+        if (status.equals(stored) && !nextReport.passed()) {
+            return;
+        }
+        NodeStatusPlan.stamp(status, now);
+        var updated = ObjectCodec.copy(node);
+        updated.setStatus(status);
+        var _ = nodes.updateStatus(updated);
+        nextReport = Deadline.in(REPORT_PERIOD);
+        if (NodeStatusPlan.isReady(status) != NodeStatusPlan.isReady(stored)) {
+            String reason = NodeStatusPlan.isReady(status) ? "NodeReady" : "NodeNotReady";
+            context.events()
+                    .normal(
+                            node,
+                            reason,
+                            "Node " + context.nodeName() + " status is now: " + reason);
+            log.atInfo()
+                    .addKeyValue("status", reason)
+                    .addKeyValue("problems", health.problems())
+                    .log("node status changed");
+        }
+    }
+
+    /** Returns the Node. It is created if it does not exist, also after a deletion. */
+    private Node register() throws InterruptedException {
+        var key = ObjectKey.clusterScoped(context.nodeName());
+        Optional<Node> found = informer.find(key);
+        if (found.isEmpty()) {
+            found = nodes.find(key);
+        }
+        Node node = found.isPresent() ? found.get() : nodes.create(plan.newNode());
+        if (!node.getMetadata().getUid().equals(nodeUid)) {
+            if (!node.getMetadata().getLabels().entrySet().containsAll(plan.labels().entrySet())) {
+                node =
+                        nodes.patch(
+                                key,
+                                PatchType.MERGE,
+                                Map.of("metadata", Map.of("labels", plan.labels())));
+            }
+            context.events().normal(node, "Starting", "Starting kubelet.");
+            log.atInfo().addKeyValue("node", context.nodeName()).log("node registered");
+            nodeUid = node.getMetadata().getUid();
+            leaseWakeup.signal();
+        }
+        return node;
+    }
+
+    /** Empty while the runtime does not respond; the status then keeps its list. */
+    private Optional<List<Cri.Image>> findImages(RuntimeHealth health) throws InterruptedException {
+        try {
+            return health.runtimeProblem().isPresent()
+                    ? Optional.empty()
+                    : Optional.of(runtime.images());
+        } catch (CriException e) {
+            log.atDebug().addKeyValue("reason", e.getMessage()).log("image list failed");
+            return Optional.empty();
+        }
+    }
+
+    private final class NodeHandler implements EventHandler<Node> {
+        @Override
+        public void added(Node node) {
+            wake();
+        }
+
+        @Override
+        public void updated(Node before, Node after) {
+            // Others mark the node not ready, or advertise an extended resource.
+            if (NodeStatusPlan.isReady(before.getStatus())
+                            != NodeStatusPlan.isReady(after.getStatus())
+                    || !before.getStatus().getCapacity().equals(after.getStatus().getCapacity())) {
+                wake();
+            }
+        }
+
+        @Override
+        public void deleted(Node node) {
+            log.atWarn().log("the Node object was deleted; it will be registered again");
+        }
+    }
+
+    @Override
+    public void close() {
+        tasks.close();
+    }
+}

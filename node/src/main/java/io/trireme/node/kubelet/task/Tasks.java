@@ -1,0 +1,46 @@
+package io.trireme.node.kubelet.task;
+
+import io.trireme.client.retry.RestartingThread;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Virtual threads that end with their owner. */
+public final class Tasks implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Tasks.class);
+
+    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
+
+    /** Runs the work once. Interrupting the returned thread cancels it. */
+    public Thread start(String name, RestartingThread.Work work) {
+        Thread thread = Thread.ofVirtual().name(name).unstarted(() -> run(work));
+        threads.add(thread);
+        thread.start();
+        return thread;
+    }
+
+    private void run(RestartingThread.Work work) {
+        try {
+            if (!closed) {
+                work.run();
+            }
+        } catch (InterruptedException _) {
+            log.atDebug().log("task canceled");
+        } catch (RuntimeException e) {
+            log.atError().setCause(e).log("task failed");
+        } finally {
+            threads.remove(Thread.currentThread());
+        }
+    }
+
+    /** Interrupts all threads without waiting for them. */
+    @Override
+    public void close() {
+        closed = true;
+        threads.forEach(Thread::interrupt);
+    }
+}

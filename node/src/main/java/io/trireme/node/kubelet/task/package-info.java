@@ -1,0 +1,2 @@
+/** The threads and timers that the kubelet's loops are made of. */
+package io.trireme.node.kubelet.task;

@@ -1,0 +1,104 @@
+package io.trireme.node.kubelet.worker;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.trireme.api.pod.Amounts;
+import io.trireme.api.pod.PodStates;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.informer.Informer;
+import io.trireme.node.NodeContext;
+import io.trireme.node.kubelet.pod.AdmissionPlan;
+import io.trireme.node.kubelet.pod.Problem;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The admission of pods to the node, one at a time. Any worker may call it. */
+final class PodAdmission {
+    private final NodeContext context;
+    private final Informer<Node> node;
+    private final Informer<Pod> pods;
+    private final Amounts capacity;
+
+    /** The uids of admitted pods, whose status may not show it yet. Guarded by this. */
+    private final Set<String> admitted = new HashSet<>();
+
+    PodAdmission(NodeContext context, Informer<Node> node, Informer<Pod> pods, Amounts capacity) {
+        this.context = context;
+        this.node = node;
+        this.pods = pods;
+        this.capacity = capacity;
+    }
+
+    /** Reserves the pod's resources, or returns why it is rejected. */
+    Optional<Problem> admit(Pod pod, boolean unchecked) throws InterruptedException {
+        if (unchecked) {
+            reserve(pod);
+            return Optional.empty();
+        }
+        // The pods that ran before a restart come first.
+        while (!pods.hasSynced()) {
+            Thread.sleep(Duration.ofMillis(50));
+        }
+        Optional<Node> cached = node.find(key());
+        if (cached.isPresent() && tryAdmit(pod, cached.get()).isEmpty()) {
+            return Optional.empty();
+        }
+        // A rejection is final, and the scheduler may have seen a newer Node than the cache has.
+        return tryAdmit(pod, context.client().resource(Node.class).require(key()));
+    }
+
+    /** The reason why a pod cannot have the other resources that its spec now asks for. */
+    synchronized Optional<Problem> findResizeObstacle(Pod pod, PodStatus status) {
+        return node.find(key())
+                .filter(_ -> AdmissionPlan.isResized(pod, status))
+                .flatMap(current -> plan(pod, current).findResizeObstacle(pod));
+    }
+
+    synchronized void release(String podUid) {
+        admitted.remove(podUid);
+    }
+
+    private synchronized void reserve(Pod pod) {
+        admitted.add(pod.getMetadata().getUid());
+    }
+
+    private synchronized Optional<Problem> tryAdmit(Pod pod, Node current) {
+        Optional<Problem> rejection = plan(pod, current).findRejection(pod);
+        if (rejection.isEmpty()) {
+            reserve(pod);
+        }
+        return rejection;
+    }
+
+    private AdmissionPlan plan(Pod pod, Node current) {
+        List<Pod> others =
+                pods.list().stream()
+                        .filter(
+                                other ->
+                                        !other.getMetadata()
+                                                .getUid()
+                                                .equals(pod.getMetadata().getUid()))
+                        .filter(other -> !PodStates.finished(other))
+                        .filter(
+                                other ->
+                                        other.getStatus().getStartTime() != null
+                                                || admitted.contains(other.getMetadata().getUid()))
+                        .map(other -> AdmissionPlan.asAllocated(other, other.getStatus()))
+                        .toList();
+        // The Node's status adds the extended resources that others advertise.
+        Amounts advertised =
+                current.getStatus() == null
+                        ? Amounts.NONE
+                        : Amounts.of(current.getStatus().getCapacity());
+        return new AdmissionPlan(current, advertised.with(capacity), others);
+    }
+
+    private ObjectKey key() {
+        return ObjectKey.clusterScoped(context.nodeName());
+    }
+}

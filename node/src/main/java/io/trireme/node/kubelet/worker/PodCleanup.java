@@ -1,0 +1,70 @@
+package io.trireme.node.kubelet.worker;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodStates;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.DeleteOptions;
+import io.trireme.node.kubelet.pod.PodSituation;
+
+import java.io.IOException;
+import java.util.Objects;
+
+/**
+ * The end of a pod in which nothing runs any more. Volumes and the cgroup go at once. Containers
+ * and logs stay until the pod is deleted and its final status is stored, and the API object goes
+ * last. So an agent that is killed in between finds the pod again, and loses no exit code.
+ */
+final class PodCleanup {
+    private final WorkerParts parts;
+    private boolean released;
+
+    PodCleanup(WorkerParts parts) {
+        this.parts = parts;
+    }
+
+    /**
+     * Returns whether nothing of the pod is left.
+     *
+     * @param gone whether the pod is gone from the API
+     */
+    boolean run(PodSituation situation, boolean gone) throws IOException, InterruptedException {
+        Pod pod = situation.pod();
+        String uid = pod.getMetadata().getUid();
+        if (!released) {
+            parts.references().release(uid);
+            parts.volumes().tearDown(uid);
+            parts.cgroups().remove(uid);
+            released = true;
+        }
+        if (!gone && !(PodStates.terminating(pod) && PodStates.finished(pod))) {
+            return false;
+        }
+        for (var sandbox : situation.runtime().sandboxes()) {
+            // This removes its containers too.
+            parts.runtime().removeSandbox(sandbox.id());
+        }
+        parts.files().removePod(uid);
+        if (gone) {
+            parts.admission().release(uid);
+            parts.statusWriter().forget(uid);
+        } else if (!Objects.equals(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L)) {
+            delete(pod);
+        }
+        return gone;
+    }
+
+    private void delete(Pod pod) throws InterruptedException {
+        try {
+            var _ =
+                    parts.context()
+                            .client()
+                            .resource(Pod.class)
+                            .delete(pod, DeleteOptions.DEFAULT.withGracePeriodSeconds(0));
+        } catch (ApiClientException e) {
+            // A conflict means that another pod has the name already.
+            if (!e.isConflict()) {
+                throw e;
+            }
+        }
+    }
+}

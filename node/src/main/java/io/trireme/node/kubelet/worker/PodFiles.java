@@ -1,0 +1,126 @@
+package io.trireme.node.kubelet.worker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.node.kubelet.pod.ContainerInstance;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The files of pods other than volumes: {@code /etc/hosts} and termination logs below {@code
+ * ROOT/UID}, and logs below {@code LOGS/NAMESPACE_NAME_UID}, where log collectors expect them. No
+ * container can create an entry in these directories.
+ */
+final class PodFiles {
+    private final Path root;
+    private final Path logs;
+
+    PodFiles(Path root, Path logs) {
+        this.root = root;
+        this.logs = logs;
+    }
+
+    static String readIfExists(Path file) throws IOException {
+        return Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8) : "";
+    }
+
+    Path logDirectory(Pod pod) {
+        var metadata = pod.getMetadata();
+        String name = metadata.getNamespace() + "_" + metadata.getName();
+        // A file name has at most 255 bytes, and the uid must stay whole.
+        int length = Math.min(name.length(), 254 - metadata.getUid().length());
+        return logs.resolve(name.substring(0, length) + "_" + metadata.getUid());
+    }
+
+    void createDirectories(Pod pod) throws IOException {
+        chmod(Files.createDirectories(directory(pod)), "rwxr-x---");
+        Files.createDirectories(logDirectory(pod));
+    }
+
+    /** Writes in place, because the pod's running containers have this very file mounted. */
+    Path writeHosts(Pod pod, String text) throws IOException {
+        createDirectories(pod);
+        Path file = directory(pod).resolve("etc-hosts");
+        if (!Files.exists(file)
+                || Files.size(file) != text.getBytes(UTF_8).length
+                || !readIfExists(file).equals(text)) {
+            chmod(Files.writeString(file, text), "rw-r--r--");
+        }
+        return file;
+    }
+
+    /** Creates the container's log directory, and returns its empty termination log. */
+    Path prepareInstance(Pod pod, String container, int attempt) throws IOException {
+        createDirectories(pod);
+        Files.createDirectories(logDirectory(pod).resolve(container));
+        return chmod(Files.writeString(terminationLog(pod, container, attempt), ""), "rw-rw-rw-");
+    }
+
+    void removeInstance(Pod pod, ContainerInstance instance) throws IOException {
+        Files.deleteIfExists(terminationLog(pod, instance.name(), instance.attempt()));
+        for (Path log : entries(logDirectory(pod).resolve(instance.name()))) {
+            // Rotated files have a suffix.
+            if (log.getFileName().toString().startsWith(instance.attempt() + ".log")) {
+                Files.deleteIfExists(log);
+            }
+        }
+    }
+
+    void removePod(String uid) throws IOException {
+        for (Path directory : entries(logs)) {
+            if (directory.getFileName().toString().endsWith("_" + uid)) {
+                deleteTree(directory);
+            }
+        }
+        deleteTree(root.resolve(uid));
+    }
+
+    Set<String> podUids() {
+        try {
+            return entries(root).stream()
+                    .map(entry -> entry.getFileName().toString())
+                    .collect(Collectors.toSet());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Path directory(Pod pod) {
+        return root.resolve(pod.getMetadata().getUid());
+    }
+
+    private Path terminationLog(Pod pod, String container, int attempt) {
+        return directory(pod).resolve(container + "." + attempt + ".termination-log");
+    }
+
+    private static Path chmod(Path path, String mode) throws IOException {
+        return Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
+    }
+
+    private static void deleteTree(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path entry : entries(path)) {
+                deleteTree(entry);
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+
+    private static List<Path> entries(Path directory) throws IOException {
+        try (var entries = Files.list(directory)) {
+            return entries.toList();
+        } catch (NoSuchFileException _) {
+            return List.of();
+        }
+    }
+}

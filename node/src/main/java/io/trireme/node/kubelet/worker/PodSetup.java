@@ -1,0 +1,183 @@
+package io.trireme.node.kubelet.worker;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
+import io.trireme.client.ApiClientException;
+import io.trireme.node.cri.CriException;
+import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.config.PodDns;
+import io.trireme.node.kubelet.config.SandboxConfigs;
+import io.trireme.node.kubelet.env.ContainerConfigException;
+import io.trireme.node.kubelet.pod.PodSituation;
+import io.trireme.node.kubelet.pod.Problem;
+import io.trireme.node.kubelet.pod.ResourceLimits;
+import io.trireme.node.kubelet.pod.UnsupportedFields;
+import io.trireme.node.kubelet.runtime.RuntimeHealth;
+import io.trireme.node.kubelet.task.RetryGate;
+import io.trireme.node.kubelet.task.Wakeup;
+import io.trireme.node.kubelet.volume.VolumeException;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The things that one pod needs before its containers: volumes, a cgroup and a sandbox. */
+final class PodSetup {
+    private static final Duration RETRY_MAX = Duration.ofSeconds(15);
+
+    private final WorkerParts parts;
+    private final Wakeup worker;
+    private final RetryGate volumeGate;
+    private final RetryGate sandboxGate;
+    private boolean volumesReady;
+
+    PodSetup(WorkerParts parts, Wakeup worker) {
+        this.parts = parts;
+        this.worker = worker;
+        this.volumeGate = new RetryGate(RETRY_MAX, worker);
+        this.sandboxGate = new RetryGate(RETRY_MAX, worker);
+    }
+
+    void retryNow() {
+        volumeGate.reset();
+        sandboxGate.reset();
+    }
+
+    void runSandbox(PodSituation situation, int attempt) throws InterruptedException {
+        Pod pod = situation.pod();
+        if (!sandboxGate.isOpen()) {
+            return;
+        }
+        Optional<Problem> obstacle = findObstacle(situation);
+        if (obstacle.isPresent()) {
+            fail(pod, obstacle.get());
+            return;
+        }
+        // A new sandbox can follow a reboot, which leaves no tmpfs.
+        volumesReady = false;
+        refreshVolumes(pod);
+        if (!volumesReady) {
+            return;
+        }
+        if (attempt > 0) {
+            parts.events()
+                    .normal(
+                            pod,
+                            "SandboxChanged",
+                            "Pod sandbox changed, it will be killed and re-created.");
+        }
+        try {
+            parts.cgroups().apply(pod, ResourceLimits.ofPod(pod));
+            parts.files().createDirectories(pod);
+            PodDns dns = dns(pod);
+            dns.warnings()
+                    .forEach(
+                            warning ->
+                                    parts.events()
+                                            .warning(pod, warning.reason(), warning.message()));
+            parts.runtime().runSandbox(sandboxConfig(pod, attempt, dns), runtimeHandler(pod));
+            reportIgnoredFields(pod);
+            sandboxGate.reset();
+            worker.signal();
+        } catch (CriException | ContainerConfigException | ApiClientException e) {
+            fail(
+                    pod,
+                    new Problem(
+                            "FailedCreatePodSandBox",
+                            "Failed to create pod sandbox: " + e.getMessage()));
+        } catch (IOException e) {
+            fail(pod, new Problem("FailedCreatePodSandBox", "Failed to create pod sandbox: " + e));
+        }
+    }
+
+    /**
+     * Whether containers can mount the volumes. Those of a sandbox that is up have been set up, so
+     * a container can restart while the API server is away.
+     */
+    boolean ensureVolumes(Pod pod) throws InterruptedException {
+        if (!volumesReady) {
+            refreshVolumes(pod);
+        }
+        return volumesReady || parts.volumes().podsOnDisk().contains(pod.getMetadata().getUid());
+    }
+
+    void refreshVolumes(Pod pod) throws InterruptedException {
+        if (!volumeGate.isOpen()) {
+            return;
+        }
+        try {
+            parts.references().track(pod);
+            parts.volumes().setUp(pod).ifPresent(worker::signalAfter);
+            volumesReady = true;
+            volumeGate.reset();
+        } catch (VolumeException e) {
+            parts.events().warning(pod, "FailedMount", e.getMessage());
+            volumeGate.failed();
+        }
+    }
+
+    Cri.PodSandboxConfig sandboxConfig(Pod pod, int attempt) throws IOException {
+        return sandboxConfig(pod, attempt, dns(pod));
+    }
+
+    private Cri.PodSandboxConfig sandboxConfig(Pod pod, int attempt, PodDns dns) {
+        var placement =
+                new SandboxConfigs.Placement(
+                        parts.files().logDirectory(pod),
+                        parts.cgroups().parentOf(pod),
+                        dns.config());
+        return SandboxConfigs.of(pod, attempt, parts.config(), placement);
+    }
+
+    private PodDns dns(Pod pod) throws IOException {
+        Optional<Path> file = parts.config().resolvConf();
+        return PodDns.of(
+                pod, parts.config(), file.isPresent() ? PodFiles.readIfExists(file.get()) : "");
+    }
+
+    private Optional<Problem> findObstacle(PodSituation situation) {
+        RuntimeHealth health = parts.monitor().health();
+        List<String> unsupported =
+                UnsupportedFields.blocking(
+                        situation.pod(), health.info().orElseThrow().supportsImageVolumes());
+        if (!unsupported.isEmpty()) {
+            return Optional.of(
+                    new Problem(
+                            "UnsupportedField",
+                            "The pod cannot start: this kubelet does not support "
+                                    + String.join(", ", unsupported)));
+        }
+        return health.networkProblem()
+                .filter(_ -> !situation.hostNetwork())
+                .map(why -> new Problem("NetworkNotReady", "network is not ready: " + why));
+    }
+
+    private void reportIgnoredFields(Pod pod) {
+        List<String> ignored = UnsupportedFields.ignored(pod);
+        if (!ignored.isEmpty()) {
+            parts.events()
+                    .warning(
+                            pod,
+                            "UnsupportedField",
+                            "This kubelet does not enforce " + String.join(", ", ignored));
+        }
+    }
+
+    private String runtimeHandler(Pod pod) throws InterruptedException {
+        String name = pod.getSpec().getRuntimeClassName();
+        return name == null
+                ? ""
+                : parts.context()
+                        .client()
+                        .resource(RuntimeClass.class)
+                        .require("", name)
+                        .getHandler();
+    }
+
+    private void fail(Pod pod, Problem problem) {
+        parts.events().warning(pod, problem.reason(), problem.message());
+        sandboxGate.failed();
+    }
+}

@@ -1,0 +1,233 @@
+package io.trireme.node.kubelet.worker;
+
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.trireme.api.pod.PodStates;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.json.ObjectCodec;
+import io.trireme.client.retry.Backoff;
+import io.trireme.node.cri.CriException;
+import io.trireme.node.kubelet.pod.AdmissionPlan;
+import io.trireme.node.kubelet.pod.PodPlan;
+import io.trireme.node.kubelet.pod.PodSituation;
+import io.trireme.node.kubelet.pod.PodStatusPlan;
+import io.trireme.node.kubelet.pod.Problem;
+import io.trireme.node.kubelet.pod.RuntimePod;
+import io.trireme.node.kubelet.pod.SandboxInstance;
+import io.trireme.node.kubelet.runtime.PodObserver;
+import io.trireme.node.kubelet.runtime.RuntimeInfo;
+import io.trireme.node.kubelet.task.Deadline;
+import io.trireme.node.kubelet.task.Tasks;
+import io.trireme.node.kubelet.task.Wakeup;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** The loop of one pod, from its admission until nothing of it is left on the node. */
+final class PodWorker {
+    private static final Logger log = LoggerFactory.getLogger(PodWorker.class);
+    private static final Duration RESYNC_PERIOD = Duration.ofMinutes(2);
+    private static final Duration RESIZE_RETRY = Duration.ofSeconds(5);
+    private static final Problem DEADLINE_EXCEEDED =
+            new Problem(
+                    "DeadlineExceeded",
+                    "Pod was active on the node longer than the specified deadline");
+
+    private final WorkerParts parts;
+    private final Wakeup wakeup = new Wakeup();
+    private final Tasks tasks = new Tasks();
+    private final PodObserver observer;
+    private final PodProbers probers;
+    private final PodActions actions;
+    private final PodCleanup cleanup;
+    private final AtomicBoolean inputChanged = new AtomicBoolean();
+
+    private volatile Pod desired;
+    private volatile boolean removed;
+    private volatile Optional<String> sandboxId = Optional.empty();
+
+    // The rest belongs to the worker's thread.
+    private PodStatus status;
+    private final Deadline startedAt;
+    private boolean admitted;
+    private Optional<Problem> failure = Optional.empty();
+
+    PodWorker(WorkerParts parts, Pod pod) {
+        var clock = parts.context().clock();
+        this.parts = parts;
+        this.desired = pod;
+        this.status = pod.getStatus();
+        this.startedAt =
+                Optional.ofNullable(status.getStartTime())
+                        .map(time -> Deadline.of(Instant.parse(time), clock))
+                        .orElseGet(Deadline::now);
+        this.observer = new PodObserver(parts.runtime(), clock, pod.getMetadata().getUid());
+        this.probers = new PodProbers(parts, wakeup);
+        this.actions = new PodActions(parts, observer, tasks, wakeup);
+        this.cleanup = new PodCleanup(parts);
+    }
+
+    void update(Pod pod) {
+        ObjectMeta before = desired.getMetadata();
+        ObjectMeta after = pod.getMetadata();
+        desired = pod;
+        if (!Objects.equals(before.getGeneration(), after.getGeneration())
+                || !before.getLabels().equals(after.getLabels())
+                || !before.getAnnotations().equals(after.getAnnotations())) {
+            inputChanged.set(true);
+        }
+        wake();
+    }
+
+    /** The pod is gone from the API. */
+    void removed(Pod last) {
+        Pod pod = ObjectCodec.copy(last);
+        pod.getMetadata().setDeletionTimestamp(parts.context().clock().instant().toString());
+        desired = pod;
+        removed = true;
+        wake();
+    }
+
+    /** A ConfigMap or Secret of the pod changed, so failed steps are worth a retry at once. */
+    void inputChanged() {
+        inputChanged.set(true);
+        wake();
+    }
+
+    void wake() {
+        wakeup.signal();
+    }
+
+    Optional<String> findSandboxId() {
+        return sandboxId;
+    }
+
+    void run() throws InterruptedException {
+        var backoff = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(5));
+        String lastError = "";
+        try (tasks;
+                probers) {
+            while (true) {
+                try {
+                    if (sync()) {
+                        return;
+                    }
+                    backoff.reset();
+                    lastError = "";
+                } catch (IOException | RuntimeException e) {
+                    if (!e.toString().equals(lastError)) {
+                        logFailure(e);
+                    }
+                    lastError = e.toString();
+                    Thread.sleep(backoff.next());
+                    wake();
+                }
+                wakeup.await(RESYNC_PERIOD);
+            }
+        }
+    }
+
+    private void logFailure(Exception e) {
+        boolean expected =
+                e instanceof CriException
+                        || e instanceof IOException
+                        || e instanceof ApiUnreachableException
+                        || e instanceof ApiClientException;
+        log.atWarn()
+                .addKeyValue("pod", ObjectKey.of(desired))
+                .addKeyValue("reason", e.toString())
+                .setCause(expected ? null : e)
+                .log("pod sync failed, will retry");
+    }
+
+    /** Returns true when the pod is gone from the API and from the node. */
+    private boolean sync() throws IOException, InterruptedException {
+        boolean gone = removed;
+        Pod pod = desired;
+        Optional<RuntimeInfo> info = parts.monitor().health().info();
+        if (info.isEmpty()) {
+            wakeup.signalAfter(Duration.ofMillis(250));
+            return false;
+        }
+        RuntimePod runtime = observer.observe().withLostContainers(status);
+        Optional<Problem> resizePending = Optional.empty();
+        if (PodStates.active(pod) && failure.isEmpty()) {
+            failure = admit(pod, runtime).or(this::findPassedDeadline);
+            failure.ifPresent(why -> parts.events().warning(desired, why.reason(), why.message()));
+            resizePending = parts.admission().findResizeObstacle(pod, status);
+        }
+        if (resizePending.isPresent()) {
+            pod = AdmissionPlan.asAllocated(pod, status);
+            wakeup.signalAfter(RESIZE_RETRY);
+        }
+        probers.update(new PodSituation(pod, runtime, actions.progress(Map.of(), failure)), status);
+        var situation = new PodSituation(pod, runtime, actions.progress(probers.states(), failure));
+        sandboxId = situation.findSandbox().map(SandboxInstance::id);
+        report(situation, info.get(), resizePending, gone);
+        if (situation.terminated()) {
+            tasks.close();
+            return cleanup.run(situation, gone);
+        }
+        if (inputChanged.getAndSet(false)) {
+            actions.retryNow();
+        }
+        actions.execute(situation, PodPlan.plan(situation));
+        return false;
+    }
+
+    private void report(
+            PodSituation situation,
+            RuntimeInfo info,
+            Optional<Problem> resizePending,
+            boolean gone) {
+        var context = parts.context();
+        boolean wasPending = !"Running".equals(status.getPhase());
+        status =
+                new PodStatusPlan(context.nodeAddress().getHostAddress(), info.name())
+                        .plan(situation, status, resizePending, context.clock().instant());
+        if (wasPending && status.getPhase().equals("Running")) {
+            context.metrics()
+                    .timer("kubelet_pod_start_duration_seconds")
+                    .update(startedAt.elapsed());
+        }
+        if (!gone) {
+            parts.statusWriter().publish(situation.pod(), status);
+        }
+    }
+
+    /** A pod that ran before a restart of the agent is not checked again. */
+    private Optional<Problem> admit(Pod pod, RuntimePod runtime) throws InterruptedException {
+        if (admitted) {
+            return Optional.empty();
+        }
+        boolean ranBefore =
+                pod.getStatus().getStartTime() != null || !runtime.sandboxes().isEmpty();
+        Optional<Problem> rejection = parts.admission().admit(pod, ranBefore);
+        admitted = rejection.isEmpty();
+        return rejection;
+    }
+
+    private Optional<Problem> findPassedDeadline() {
+        Long seconds = desired.getSpec().getActiveDeadlineSeconds();
+        if (seconds == null || PodStates.finished(parts.statusWriter().withLatestStatus(desired))) {
+            return Optional.empty();
+        }
+        Duration left = PodPlan.seconds(seconds).minus(startedAt.elapsed());
+        if (left.isPositive()) {
+            wakeup.signalAfter(left);
+            return Optional.empty();
+        }
+        return Optional.of(DEADLINE_EXCEEDED);
+    }
+}
