@@ -5,17 +5,26 @@ import com.codahale.metrics.MetricRegistry;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.trireme.apiserver.http.ServerStartException;
 import io.trireme.client.ApiClient;
 import io.trireme.client.events.ApiEventRecorder;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
+import io.trireme.node.cri.GrpcContainerRuntime;
+import io.trireme.node.kubelet.Kubelet;
+import io.trireme.node.kubelet.KubeletConfig;
+import io.trireme.node.kubelet.logs.LogRotator;
+import io.trireme.node.kubelet.server.KubeletServer;
+import io.trireme.node.kubelet.server.KubeletServerConfig;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,7 +40,7 @@ import java.util.random.RandomGenerator;
 public final class Agent implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Agent.class);
 
-    /** One for CRI, probes and DNS would let a busy exec stream delay all of them. */
+    /** With a single loop, a busy exec stream would delay CRI calls, probes and DNS. */
     private static final int EVENT_LOOPS = 2;
 
     private final AgentConfig config;
@@ -101,12 +110,46 @@ public final class Agent implements AutoCloseable {
 
     private void startParts() throws IOException, InterruptedException {
         InetAddress clusterDns = clusterDns();
+        if (config.runs(AgentConfig.Part.KUBELET)) {
+            startKubelet(clusterDns);
+        }
         log.atInfo()
                 .addKeyValue("node", config.nodeName())
                 .addKeyValue("address", config.nodeAddress().getHostAddress())
                 .addKeyValue("clusterDns", clusterDns.getHostAddress())
                 .addKeyValue("disabled", new TreeSet<>(config.disabled()))
                 .log("agent started");
+    }
+
+    private void startKubelet(InetAddress clusterDns) throws IOException {
+        AgentConfig.KubeletSettings settings = config.kubelet();
+        var runtime = add(GrpcContainerRuntime.open(settings.runtimeSocket(), node.eventLoops()));
+        var kubeletConfig =
+                new KubeletConfig(
+                        Files.createDirectories(config.dataDirectory().resolve("kubelet")),
+                        settings.podLogsDirectory(),
+                        Optional.of(clusterDns),
+                        config.dns().domain(),
+                        config.dns().resolvConf(),
+                        settings.nodeLabels(),
+                        settings.taints(),
+                        settings.maxPods(),
+                        settings.port());
+        var kubelet = add(Kubelet.open(kubeletConfig, node, runtime));
+        add(LogRotator.open(runtime));
+        var certificate = add(ServingCertificate.open(node, directory));
+        var bind = new InetSocketAddress(config.nodeAddress(), settings.port());
+        try {
+            add(
+                    KubeletServer.open(
+                            new KubeletServerConfig(bind, cluster.caPem(), certificate::current),
+                            node,
+                            runtime,
+                            kubelet,
+                            kubelet::healthProblems));
+        } catch (ServerStartException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     private InetAddress clusterDns() throws IOException, InterruptedException {

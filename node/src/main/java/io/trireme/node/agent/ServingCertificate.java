@@ -4,11 +4,11 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.api.names.IpAddress;
 import io.trireme.client.retry.Backoff;
 import io.trireme.node.NodeContext;
+import io.trireme.node.kubelet.server.KeyMaterial;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The kubelet's serving certificate, requested in the background and rotated. */
@@ -17,26 +17,33 @@ final class ServingCertificate implements AutoCloseable {
     private static final Duration APPROVAL_TIMEOUT = Duration.ofHours(24);
 
     private final CertificateRotation rotation;
+    private volatile Optional<KeyMaterial> current = Optional.empty();
 
     private ServingCertificate(CertificateRotation rotation) {
         this.rotation = rotation;
     }
 
-    /**
-     * @param user receives the stored certificate, if it is for this node, and each new one
-     */
-    static ServingCertificate open(
-            NodeContext node, DataDirectory directory, Consumer<Credential> user)
-            throws IOException {
+    /** Returns at once. A stored certificate is used only if it has the node's present address. */
+    static ServingCertificate open(NodeContext node, DataDirectory directory) throws IOException {
         var wanted = NodeCertificate.serving(node.nodeName(), node.nodeAddress());
         Optional<Credential> stored =
                 directory
                         .find(wanted.fileName(), Credential::parse)
                         .filter(credential -> wanted.matches(credential.certificate()));
-        stored.ifPresent(user);
         var rotation = new CertificateRotation(wanted, directory, node.clock(), node.random());
-        rotation.start(stored, _ -> request(node, wanted), user);
-        return new ServingCertificate(rotation);
+        var certificate = new ServingCertificate(rotation);
+        stored.ifPresent(certificate::use);
+        rotation.start(stored, _ -> request(node, wanted), certificate::use);
+        return certificate;
+    }
+
+    /** Empty until the first certificate is issued. */
+    Optional<KeyMaterial> current() {
+        return current;
+    }
+
+    private void use(Credential credential) {
+        current = Optional.of(new KeyMaterial(credential.certificatePem(), credential.keyPem()));
     }
 
     private static Credential request(NodeContext node, NodeCertificate wanted)
