@@ -5,12 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fabric8.kubernetes.api.model.NodeSystemInfo;
 import io.fabric8.kubernetes.api.model.Quantity;
 
-import java.io.BufferedInputStream;
-import java.io.FileInputStream;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
@@ -93,10 +92,11 @@ public record Machine(Map<String, Quantity> capacity, NodeSystemInfo info) {
 
     /** Empty for a file that this machine does not have. */
     private static String text(String file) {
-        // One read: a sysctl file ends after the first, however short that is.
-        try (var in = new BufferedInputStream(new FileInputStream(file))) {
-            return new String(in.readAllBytes(), UTF_8);
-        } catch (FileNotFoundException _) {
+        // Not Files.readString: it first reads a single byte, and a sysctl file ends after one
+        // read.
+        try {
+            return String.join("\n", Files.readAllLines(Path.of(file), UTF_8));
+        } catch (NoSuchFileException | AccessDeniedException _) {
             return "";
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + file, e);
