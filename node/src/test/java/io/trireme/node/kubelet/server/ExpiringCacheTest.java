@@ -1,0 +1,33 @@
+package io.trireme.node.kubelet.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+final class ExpiringCacheTest {
+    private final AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 1);
+    private final ExpiringCache<String, Integer> cache = new ExpiringCache<>(2, nanos::get);
+
+    @Test
+    void entryExpiresEvenIfTheClockWraps() {
+        cache.put("a", 1, Duration.ofNanos(5));
+        nanos.addAndGet(4);
+        assertEquals(Optional.of(1), cache.find("a"));
+        nanos.addAndGet(1);
+        assertEquals(Optional.empty(), cache.find("a"));
+    }
+
+    @Test
+    void dropsTheLeastRecentlyUsed() {
+        cache.put("a", 1, Duration.ofHours(1));
+        cache.put("b", 2, Duration.ofHours(1));
+        assertEquals(Optional.of(1), cache.find("a"));
+        cache.put("c", 3, Duration.ofHours(1));
+        assertEquals(Optional.empty(), cache.find("b"));
+        assertEquals(Optional.of(1), cache.find("a"));
+    }
+}

@@ -1,0 +1,280 @@
+package io.trireme.node.kubelet.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.codahale.metrics.MetricRegistry;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.trireme.api.codec.Json;
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClient;
+import io.trireme.client.ApiResponse;
+import io.trireme.client.ApiStream;
+import io.trireme.client.ApiTransport;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.json.ObjectCodec;
+import io.trireme.node.NodeContext;
+import io.trireme.node.kubelet.RunningPods;
+import io.trireme.serving.http.TestPki;
+
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+import javax.net.ssl.SSLContext;
+
+/** TLS, authentication and authorization. The tests of module deploy cover logs and streams. */
+final class KubeletServerIT {
+    private final TestPki pki = new TestPki("CN=cluster");
+    private final AtomicReference<Optional<KeyMaterial>> certificate =
+            new AtomicReference<>(Optional.of(material(pki.server())));
+    private final List<String> problems = new CopyOnWriteArrayList<>();
+    private final Reviewer reviewer = new Reviewer();
+    private final EventLoopGroup eventLoops =
+            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private KubeletServer server;
+
+    /** An API server that knows the token "good", and lets the group "readers" get anything. */
+    private static final class Reviewer implements ApiTransport {
+        final List<String> reviews = new CopyOnWriteArrayList<>();
+        volatile boolean down;
+
+        @Override
+        public ApiResponse call(ApiCall call) {
+            if (down) {
+                throw ApiUnreachableException.withoutEffect(
+                        "connection refused", new IOException());
+            }
+            var spec = Json.parse(call.body()).path("spec");
+            reviews.add(spec.toString());
+            String status =
+                    spec.has("token")
+                            ? "{\"authenticated\":%b,\"user\":{\"username\":\"sa\",\"uid\":\"7\",\"groups\":[\"readers\"],\"extra\":{\"k\":[\"v\"]}}}"
+                                    .formatted(spec.path("token").asString().equals("good"))
+                            : "{\"allowed\":%b}"
+                                    .formatted(
+                                            spec.path("groups").toString().contains("readers")
+                                                    && spec.at("/resourceAttributes/verb")
+                                                            .asString()
+                                                            .equals("get"));
+            return new ApiResponse(
+                    201, new TreeMap<>(), ("{\"status\":" + status + "}").getBytes(UTF_8));
+        }
+
+        @Override
+        public ApiStream stream(ApiCall call) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private record OnePod() implements RunningPods {
+        @Override
+        public List<Pod> pods() {
+            return List.of(
+                    ObjectCodec.read(
+                            "{\"metadata\":{\"name\":\"web\"}}".getBytes(UTF_8), Pod.class));
+        }
+
+        @Override
+        public Optional<Pod> findPod(String namespace, String name) {
+            return pods().stream().filter(_ -> name.equals("web")).findFirst();
+        }
+
+        @Override
+        public Optional<String> findSandboxId(String podUid) {
+            return Optional.empty();
+        }
+    }
+
+    @BeforeEach
+    void open() {
+        var loopback = InetAddress.getLoopbackAddress();
+        var config =
+                new KubeletServerConfig(
+                        new InetSocketAddress(loopback, 0),
+                        pem(pki.certificate()),
+                        certificate::get);
+        // None of these requests needs informers, Events or the runtime.
+        var node =
+                new NodeContext(
+                        "n1",
+                        loopback,
+                        new ApiClient(reviewer),
+                        null,
+                        null,
+                        eventLoops,
+                        InstantSource.system(),
+                        new SecureRandom(),
+                        new MetricRegistry());
+        server = KubeletServer.open(config, node, null, new OnePod(), () -> problems);
+    }
+
+    @AfterEach
+    void close() throws InterruptedException {
+        server.close();
+        assertFalse(eventLoops.isShuttingDown(), "the event loops are the agent's");
+        eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
+    }
+
+    private static byte[] pem(String label, byte[] der) {
+        return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
+                .formatted(label, Base64.getMimeEncoder().encodeToString(der), label)
+                .getBytes(UTF_8);
+    }
+
+    private static byte[] pem(X509Certificate certificate) {
+        try {
+            return pem("CERTIFICATE", certificate.getEncoded());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static KeyMaterial material(TestPki.Identity identity) {
+        return new KeyMaterial(
+                pem(identity.certificate()), pem("PRIVATE KEY", identity.key().getEncoded()));
+    }
+
+    private HttpResponse<String> send(SSLContext tls, String path, String token) throws Exception {
+        var request =
+                HttpRequest.newBuilder(
+                        URI.create("https://127.0.0.1:" + server.address().getPort() + path));
+        if (!token.isEmpty()) {
+            request.header("Authorization", "Bearer " + token);
+        }
+        try (var http = HttpClient.newBuilder().sslContext(tls).build()) {
+            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        }
+    }
+
+    private String get(SSLContext tls, String path, String token) throws Exception {
+        var response = send(tls, path, token);
+        return response.statusCode() + " " + response.body();
+    }
+
+    private String getAsReader(String path) throws Exception {
+        return get(pki.clientTls(pki.client("CN=joe,O=readers")), path, "");
+    }
+
+    private Object servedCertificate() throws Exception {
+        return send(pki.clientTls(), "/healthz", "")
+                .sslSession()
+                .orElseThrow()
+                .getPeerCertificates()[0];
+    }
+
+    @Test
+    void certificateCanArriveLateAndRotate() throws Exception {
+        certificate.set(Optional.empty());
+        assertThrows(IOException.class, this::servedCertificate);
+        var first = pki.server();
+        certificate.set(Optional.of(material(first)));
+        assertEquals(first.certificate(), servedCertificate());
+        var second = pki.server();
+        certificate.set(Optional.of(material(second)));
+        assertEquals(second.certificate(), servedCertificate());
+        certificate.set(Optional.of(new KeyMaterial(new byte[1], new byte[1])));
+        assertEquals(second.certificate(), servedCertificate());
+    }
+
+    @Test
+    void requestWithoutValidCredentialsIsUnauthorized() throws Exception {
+        var foreign = new TestPki("CN=cluster").client("CN=joe,O=readers");
+        var expired =
+                pki.issue("CN=joe,O=readers", KeyPurposeId.id_kp_clientAuth, Duration.ofHours(-1));
+        assertEquals("401 Unauthorized", get(pki.clientTls(), "/healthz", ""));
+        assertEquals("401 Unauthorized", get(pki.clientTls(), "/healthz", "bad"));
+        assertEquals("401 Unauthorized", get(pki.clientTls(foreign), "/healthz", ""));
+        assertEquals("401 Unauthorized", get(pki.clientTls(expired), "/healthz", ""));
+    }
+
+    @Test
+    void reviewsNameTheUserAndTheNodeAndAreCached() throws Exception {
+        assertEquals("200 ok", get(pki.clientTls(), "/healthz", "good"));
+        assertEquals("200 ok", get(pki.clientTls(), "/healthz", "good"));
+        assertEquals(
+                List.of(
+                        "{'token':'good'}",
+                        "{'user':'sa','uid':'7','groups':['readers'],'extra':{'k':['v']},'resourceAttributes':{'verb':'get','version':'v1','resource':'nodes','subresource':'healthz','name':'n1'}}"),
+                reviewer.reviews.stream().map(review -> review.replace('"', '\'')).toList());
+    }
+
+    @Test
+    void userWithoutPermissionIsForbidden() throws Exception {
+        assertEquals(
+                "403 Forbidden (user=joe, verb=get, resource=nodes, subresource(s)=[metrics])",
+                get(pki.clientTls(pki.client("CN=joe")), "/metrics", ""));
+    }
+
+    @Test
+    void execNeedsCreateEvenByGet() throws Exception {
+        assertEquals(
+                "403 Forbidden (user=joe, verb=create, resource=nodes, subresource(s)=[proxy])",
+                getAsReader("/exec/default/web/main"));
+    }
+
+    @Test
+    void withoutTheApiServerOnlyCachedDecisionsAllow() throws Exception {
+        assertEquals("200 ok", getAsReader("/healthz"));
+        reviewer.down = true;
+        assertEquals("200 ok", getAsReader("/healthz"));
+        assertEquals(
+                "500 Authorization error (user=joe, verb=get, resource=nodes, subresource(s)=[pods proxy])",
+                getAsReader("/pods"));
+        assertEquals(503, send(pki.clientTls(), "/healthz", "good").statusCode());
+    }
+
+    @Test
+    void healthNamesTheProblems() throws Exception {
+        problems.add("container runtime is down");
+        assertEquals(
+                "500 [+]ping ok\n[-]kubelet failed: container runtime is down\nhealthz check failed\n",
+                getAsReader("/healthz"));
+    }
+
+    @Test
+    void podsIsAPodList() throws Exception {
+        var list = Json.parse(getAsReader("/pods").substring(4).getBytes(UTF_8));
+        assertEquals("PodList", list.path("kind").asString());
+        assertEquals("web", list.at("/items/0/metadata/name").asString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/", "/metrics/../pods", "/containerLogs/default/web", "/configz"})
+    void otherPathsAreNotFound(String path) throws Exception {
+        assertEquals("404 404 page not found\n", getAsReader(path));
+    }
+}
