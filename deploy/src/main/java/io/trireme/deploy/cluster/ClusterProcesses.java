@@ -149,6 +149,7 @@ public final class ClusterProcesses {
         var builder = new ProcessBuilder(command);
         builder.environment().put("TRIREME_LOG_FILE", logFile(name).toString());
         builder.environment().put("TRIREME_NO_BUILD", "1");
+        builder.environment().put("TRIREME_LOCAL_CLUSTER", "1");
         builder.redirectOutput(outputFile(name).toFile());
         builder.redirectErrorStream(true);
         return builder;
