@@ -88,6 +88,18 @@ final class Components {
                 .put("kind", kind.kind());
     }
 
+    /** The definitions of custom kinds, by name, without the built-in ones that they refer to. */
+    ObjectNode customSchemas() {
+        ObjectNode custom = NODES.objectNode();
+        schemas.forEach(
+                (name, schema) -> {
+                    if (catalog.declaration(name).isEmpty()) {
+                        custom.set(name, schema);
+                    }
+                });
+        return custom;
+    }
+
     /** All definitions, by name. */
     ObjectNode schemas() {
         for (String name = wanted.poll(); name != null; name = wanted.poll()) {

@@ -5,10 +5,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -29,6 +32,19 @@ public final class Descriptions {
         } catch (IOException e) {
             throw new UncheckedIOException("descriptions", e);
         }
+    }
+
+    /** A source that loads them again only after all earlier users have let go of them. */
+    public static Supplier<Descriptions> shared() {
+        var kept = new AtomicReference<>(new WeakReference<Descriptions>(null));
+        return () -> {
+            var known = kept.get().get();
+            if (known == null) {
+                known = load();
+                kept.set(new WeakReference<>(known));
+            }
+            return known;
+        };
     }
 
     private static Descriptions read(InputStream in) throws IOException {

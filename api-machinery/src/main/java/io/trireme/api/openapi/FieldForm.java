@@ -44,13 +44,16 @@ interface FieldForm {
 
     /** A map: a message whose field {@code inner} repeats pairs of name and value. */
     default FieldForm map(int inner) {
-        return (out, number, value) -> {
-            var message = new ProtobufMessage();
-            for (var entry : value.properties()) {
-                message.message(inner, named(entry, this));
-            }
-            out.message(number, message);
-        };
+        return (out, number, value) -> out.message(number, entries(inner, value));
+    }
+
+    /** The message of {@link #map}. */
+    default ProtobufMessage entries(int inner, JsonNode map) {
+        var message = new ProtobufMessage();
+        for (var entry : map.properties()) {
+            message.message(inner, named(entry, this));
+        }
+        return message;
     }
 
     static ProtobufMessage named(Map.Entry<String, JsonNode> entry, FieldForm form) {

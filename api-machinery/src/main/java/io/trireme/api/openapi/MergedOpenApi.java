@@ -140,9 +140,4 @@ public final class MergedOpenApi {
         }
         return names;
     }
-
-    /** A document that {@link #v2} made, in the messages that client-go loads. */
-    public static byte[] protobuf(byte[] v2) {
-        return OpenApiProtobuf.document(Json.parse(v2));
-    }
 }

@@ -10,10 +10,6 @@ import io.trireme.api.schema.SchemaCatalog;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.ref.SoftReference;
 import java.lang.ref.WeakReference;
 import java.security.MessageDigest;
@@ -34,13 +30,12 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
+import java.util.function.Supplier;
 
 /**
  * OpenAPI of a set of definitions. A document is built when first asked for, then kept compressed
- * for as long as the heap has room; its hash is kept for good. Any thread may ask. When the
- * definitions change, make a new one of these.
+ * for as long as the heap has room; its hash is kept for good. Any thread may ask; nobody may
+ * change the bytes it gets. When the definitions change, make a new one of these.
  */
 public final class OpenApiDocuments {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -60,8 +55,10 @@ public final class OpenApiDocuments {
     private final Map<String, SoftReference<byte[]>> compressed = new ConcurrentHashMap<>();
     private final Map<String, String> hashes = new ConcurrentHashMap<>();
 
-    /** For the next document, if it is asked for at once, as the index does. */
-    private volatile WeakReference<Descriptions> descriptions = new WeakReference<>(null);
+    /** Concurrent requests for a document share one copy. */
+    private final Map<String, WeakReference<byte[]>> inUse = new ConcurrentHashMap<>();
+
+    private final Supplier<Descriptions> descriptions;
 
     /**
      * Some of a server's paths.
@@ -80,6 +77,16 @@ public final class OpenApiDocuments {
             Collection<ResourceDefinition> definitions,
             SchemaCatalog catalog,
             String serverVersion) {
+        this(definitions, catalog, serverVersion, Descriptions.shared());
+    }
+
+    /** As above, with descriptions that other documents use too. */
+    public OpenApiDocuments(
+            Collection<ResourceDefinition> definitions,
+            SchemaCatalog catalog,
+            String serverVersion,
+            Supplier<Descriptions> descriptions) {
+        this.descriptions = descriptions;
         this.catalog = requireNonNull(catalog, "catalog");
         this.serverVersion = requireNonNull(serverVersion, "serverVersion");
         this.definitions =
@@ -126,12 +133,12 @@ public final class OpenApiDocuments {
 
     /** All paths and definitions as OpenAPI v2, JSON. */
     public byte[] v2() {
-        return decompressed(compressed(V2));
+        return document(V2);
     }
 
     /** As {@link #v2}, in the protobuf messages that client-go loads. */
     public byte[] v2Protobuf() {
-        return decompressed(compressed(V2_PROTOBUF));
+        return document(V2_PROTOBUF);
     }
 
     /** {@code /openapi/v3}: where each document is, with its hash. */
@@ -157,7 +164,7 @@ public final class OpenApiDocuments {
      */
     public byte[] v3(String path) {
         requirePart(path);
-        return decompressed(compressed(path));
+        return document(path);
     }
 
     /** SHA-512 of a v3 document, in hexadecimal: changes when the document does. */
@@ -177,15 +184,25 @@ public final class OpenApiDocuments {
         }
     }
 
-    private byte[] compressed(String path) {
+    private synchronized byte[] document(String path) {
+        byte[] document = Optional.ofNullable(inUse.get(path)).map(WeakReference::get).orElse(null);
+        if (document == null) {
+            document = Compressed.inflate(compressed(path));
+            inUse.put(path, new WeakReference<>(document));
+        }
+        return document;
+    }
+
+    /** Synchronized, so that a document is built once for all who ask. */
+    private synchronized byte[] compressed(String path) {
         byte[] kept =
                 Optional.ofNullable(compressed.get(path)).map(SoftReference::get).orElse(null);
         if (kept != null) {
             return kept;
         }
-        // Two threads may build at once; both get the same bytes.
+
         byte[] document = build(path);
-        byte[] gzip = gzip(document);
+        byte[] gzip = Compressed.deflate(document);
         hashes.put(path, sha512(document));
         compressed.put(path, new SoftReference<>(gzip));
         return gzip;
@@ -199,17 +216,8 @@ public final class OpenApiDocuments {
         };
     }
 
-    private Descriptions descriptions() {
-        var kept = descriptions.get();
-        if (kept == null) {
-            kept = Descriptions.load();
-            descriptions = new WeakReference<>(kept);
-        }
-        return kept;
-    }
-
     private ObjectNode buildV3(Part part) {
-        Components components = new Components(catalog, descriptions(), part.kindsOf());
+        Components components = new Components(catalog, descriptions.get(), part.kindsOf());
         ObjectNode document = NODES.objectNode().put("openapi", "3.0.0");
         info(document);
         ObjectNode paths = document.putObject("paths");
@@ -224,7 +232,8 @@ public final class OpenApiDocuments {
     }
 
     private ObjectNode buildV2() {
-        Components components = new Components(catalog, descriptions(), definitions::containsKey);
+        Components components =
+                new Components(catalog, descriptions.get(), definitions::containsKey);
         ObjectNode document = NODES.objectNode().put("swagger", "2.0");
         info(document);
         ObjectNode paths = document.putObject("paths");
@@ -249,24 +258,6 @@ public final class OpenApiDocuments {
                 .put("description", "Bearer Token authentication")
                 .put("name", "authorization")
                 .put("in", "header");
-    }
-
-    private static byte[] gzip(byte[] document) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(document.length / 10);
-        try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {
-            gzip.write(document);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.toByteArray();
-    }
-
-    private static byte[] decompressed(byte[] gzip) {
-        try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(gzip))) {
-            return in.readAllBytes();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static String sha512(byte[] document) {

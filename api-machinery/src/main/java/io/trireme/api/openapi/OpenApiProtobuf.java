@@ -41,6 +41,14 @@ final class OpenApiProtobuf {
     private static final FieldForm PARAMETER = OpenApiProtobuf::writeParameter;
     private static final FieldForm PARAMETERS = PARAMETER.inside(1).repeated();
     private static final MessageForm OPERATION = operation();
+
+    /** The numbers of the two fields of a document that {@link V2Document} joins from fragments. */
+    static final int PATHS_FIELD = 8;
+
+    static final int DEFINITIONS_FIELD = 9;
+
+    private static final MessageForm PATH_ITEM = pathItem();
+
     private static final MessageForm DOCUMENT =
             new MessageForm("Document")
                     .with("swagger", 1, TEXT)
@@ -48,8 +56,8 @@ final class OpenApiProtobuf {
                             "info",
                             2,
                             new MessageForm("Info").with("title", 1, TEXT).with("version", 2, TEXT))
-                    .with("paths", 8, pathItem().map(2))
-                    .with("definitions", 9, SCHEMA.map(1))
+                    .with("paths", PATHS_FIELD, PATH_ITEM.map(2))
+                    .with("definitions", DEFINITIONS_FIELD, SCHEMA.map(1))
                     .with("security", 12, TEXT.repeated().inside(1).map(1).repeated())
                     .with("securityDefinitions", 13, apiKey().inside(2).map(1));
 
@@ -57,6 +65,16 @@ final class OpenApiProtobuf {
 
     static byte[] document(JsonNode v2) {
         return DOCUMENT.message(v2).bytes();
+    }
+
+    /** The content of the message Paths; contents can be concatenated. */
+    static byte[] paths(JsonNode paths) {
+        return PATH_ITEM.entries(2, paths).bytes();
+    }
+
+    /** The content of the message Definitions; contents can be concatenated. */
+    static byte[] definitions(JsonNode definitions) {
+        return SCHEMA.entries(1, definitions).bytes();
     }
 
     private static MessageForm schema() {
@@ -86,6 +104,12 @@ final class OpenApiProtobuf {
                 .with("items", 23, schema.inside(1))
                 .with("allOf", 24, schema.repeated())
                 .with("properties", 25, schema.map(1))
+                .with(
+                        "externalDocs",
+                        29,
+                        new MessageForm("ExternalDocs")
+                                .with("description", 1, TEXT)
+                                .with("url", 2, TEXT))
                 .with("example", 30, ANY)
                 .extensions(31);
     }

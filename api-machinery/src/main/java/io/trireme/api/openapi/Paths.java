@@ -40,6 +40,15 @@ final class Paths {
         return paths.paths;
     }
 
+    /** The paths of one resource, without the discovery path of its version. */
+    static SortedMap<String, ObjectNode> ofResource(
+            ResourceDefinition definition, Components components, SchemaCatalog catalog) {
+        var version = definition.kind().groupVersion();
+        Paths paths = new Paths(version, new OperationNames(version, components, catalog));
+        paths.resource(definition);
+        return paths.paths;
+    }
+
     private void add(String path, Map<String, Operation> methods) {
         if (!methods.isEmpty()) {
             paths.put(path, Operation.path(methods));

@@ -50,6 +50,13 @@ final class ProtobufMessage {
         return this;
     }
 
+    /** The tag and length of a field whose content is written elsewhere. */
+    ProtobufMessage head(int number, long length) {
+        tag(number, LENGTH_DELIMITED);
+        varint(length);
+        return this;
+    }
+
     private void tag(int number, int wireType) {
         varint(((long) number << 3) | wireType);
     }

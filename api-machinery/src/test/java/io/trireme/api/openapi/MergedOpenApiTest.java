@@ -75,7 +75,7 @@ class MergedOpenApiTest {
         assertEquals(
                 "#/definitions/Same", definitions.at("/Thing/properties/same/$ref").asString());
         assertTrue(Json.parse(merged).path("paths").has("/api/v1/pods"));
-        assertTrue(MergedOpenApi.protobuf(merged).length > 0);
+        assertTrue(OpenApiProtobuf.document(Json.parse(merged)).length > 0);
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.trireme.apiserver.routes;
 
 import io.trireme.api.codec.Json;
+import io.trireme.api.openapi.Descriptions;
 import io.trireme.api.openapi.OpenApiDocuments;
-import io.trireme.api.resource.ResourceDefinition;
+import io.trireme.api.openapi.V2Fragment;
 import io.trireme.api.schema.SchemaCatalog;
-import io.trireme.apiserver.FromCatalog;
 import io.trireme.apiserver.ResourceCatalog;
 
 import tools.jackson.databind.JsonNode;
@@ -21,8 +21,11 @@ import java.util.TreeMap;
  */
 public final class CatalogOpenApi implements OpenApiSource {
     private final OpenApiDocuments builtIn;
-    private final FromCatalog<OpenApiDocuments> custom;
-    private final FromCatalog<OpenApiDocuments> all;
+    private final CustomOpenApi custom;
+
+    /** Held while custom documents are built, so that the trees of only one are in memory. */
+    private final Object building = new Object();
+
     private final SortedMap<String, byte[]> extensions;
 
     /**
@@ -30,36 +33,38 @@ public final class CatalogOpenApi implements OpenApiSource {
      */
     public CatalogOpenApi(
             ResourceCatalog catalog, SchemaCatalog schemas, SortedMap<String, byte[]> extensions) {
-        builtIn = documents(chosen(catalog.definitions(), false), schemas);
-        custom = new FromCatalog<>(catalog, list -> documents(chosen(list, true), schemas));
-        all = new FromCatalog<>(catalog, list -> documents(list, schemas));
+        var descriptions = Descriptions.shared();
+        var definitions =
+                catalog.definitions().stream().filter(one -> one.custom().isEmpty()).toList();
+        builtIn =
+                new OpenApiDocuments(definitions, schemas, VersionDocument.EMULATED, descriptions);
+        custom = new CustomOpenApi(catalog, schemas, descriptions);
         this.extensions = new TreeMap<>(extensions);
-    }
-
-    private static List<ResourceDefinition> chosen(List<ResourceDefinition> all, boolean custom) {
-        return all.stream().filter(one -> one.custom().isPresent() == custom).toList();
-    }
-
-    private static OpenApiDocuments documents(
-            List<ResourceDefinition> definitions, SchemaCatalog schemas) {
-        return new OpenApiDocuments(definitions, schemas, VersionDocument.EMULATED);
     }
 
     @Override
     public byte[] v2() {
-        return all.get().v2();
+        return builtIn.v2();
     }
 
     @Override
     public byte[] v2Protobuf() {
-        return all.get().v2Protobuf();
+        return builtIn.v2Protobuf();
+    }
+
+    @Override
+    public List<V2Fragment> customV2() {
+        return custom.v2();
     }
 
     @Override
     public byte[] v3Index() {
         var paths = new TreeMap<String, JsonNode>();
-        for (var documents : List.of(builtIn, custom.get())) {
-            Json.parse(documents.v3Index()).get("paths").forEachEntry(paths::put);
+        Json.parse(builtIn.v3Index()).get("paths").forEachEntry(paths::put);
+        synchronized (building) {
+            for (var documents : custom.v3()) {
+                Json.parse(documents.v3Index()).get("paths").forEachEntry(paths::put);
+            }
         }
         for (String path : extensions.keySet()) {
             String url = "/openapi/v3/" + path;
@@ -73,8 +78,16 @@ public final class CatalogOpenApi implements OpenApiSource {
     @Override
     public Optional<byte[]> v3(String path) {
         return v3(builtIn, path)
-                .or(() -> v3(custom.get(), path))
+                .or(() -> customV3(path))
                 .or(() -> Optional.ofNullable(extensions.get(path)).map(byte[]::clone));
+    }
+
+    private Optional<byte[]> customV3(String path) {
+        synchronized (building) {
+            return custom.v3().stream()
+                    .flatMap(documents -> v3(documents, path).stream())
+                    .findFirst();
+        }
     }
 
     private static Optional<byte[]> v3(OpenApiDocuments documents, String path) {

@@ -2,6 +2,7 @@ package io.trireme.apiserver.routes;
 
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.BodyWriter;
 import io.trireme.apiserver.HttpHeaders;
 
 import java.security.MessageDigest;
@@ -16,9 +17,19 @@ final class EntityTag {
 
     /** Quoted, 128 hex digits, as Kubernetes makes them. */
     static String of(byte[] document) {
+        var digest = newDigest();
+        digest.update(document);
+        return of(digest);
+    }
+
+    /** The tag of the bytes that a {@link #newDigest} has been given. */
+    static String of(MessageDigest digest) {
+        return '"' + HexFormat.of().withUpperCase().formatHex(digest.digest()) + '"';
+    }
+
+    static MessageDigest newDigest() {
         try {
-            var digest = MessageDigest.getInstance("SHA-512").digest(document);
-            return '"' + HexFormat.of().withUpperCase().formatHex(digest) + '"';
+            return MessageDigest.getInstance("SHA-512");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-512", e);
         }
@@ -27,11 +38,21 @@ final class EntityTag {
     /** 304 if the client has the document already. */
     static ApiReply unlessKnown(
             ApiRequest request, String tag, HttpHeaders headers, byte[] document) {
-        boolean known =
-                request.headers().all("If-None-Match").stream()
-                        .anyMatch(value -> value.contains(tag) || value.equals("*"));
-        return known
+        return isKnown(request, tag)
                 ? new ApiReply.Full(304, headers, NOTHING)
                 : new ApiReply.Full(200, headers, document);
+    }
+
+    /** As above, for a document that is written while it is sent. */
+    static ApiReply unlessKnown(
+            ApiRequest request, String tag, HttpHeaders headers, BodyWriter document) {
+        return isKnown(request, tag)
+                ? new ApiReply.Full(304, headers, NOTHING)
+                : new ApiReply.Streaming(200, headers, document);
+    }
+
+    private static boolean isKnown(ApiRequest request, String tag) {
+        return request.headers().all("If-None-Match").stream()
+                .anyMatch(value -> value.contains(tag) || value.equals("*"));
     }
 }

@@ -52,7 +52,7 @@ final class OpenApiRoutes {
             InstantSource clock) {
         this.documents = documents;
         this.catalog = catalog;
-        this.whole = new WholeOpenApi(documents, catalog);
+        this.whole = new WholeOpenApi(documents);
         this.remotes = remotes;
         this.clock = clock;
         this.tags = new FromCatalog<>(catalog, _ -> new ConcurrentHashMap<>());
@@ -87,10 +87,15 @@ final class OpenApiRoutes {
                         .firstOf(JSON, PROTOBUF_ASKED, PROTOBUF)
                         .orElse(JSON);
         var others = remotes.openApiV2();
-        if (!others.isEmpty()) {
+        var custom = documents.customV2();
+        if (!others.isEmpty() || !custom.isEmpty()) {
             boolean json = type.equals(JSON);
-            var found = whole.find(others, !json);
-            return document(request, json ? JSON : PROTOBUF, found.body(), found.tag());
+            var found = whole.find(others, custom, !json);
+            return EntityTag.unlessKnown(
+                    request,
+                    found.tag(),
+                    headers(json ? JSON : PROTOBUF, found.tag()),
+                    found::writeTo);
         }
         return type.equals(JSON)
                 ? document(request, JSON, documents.v2())

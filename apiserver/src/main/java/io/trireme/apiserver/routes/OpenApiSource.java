@@ -1,15 +1,24 @@
 package io.trireme.apiserver.routes;
 
+import io.trireme.api.openapi.V2Fragment;
+
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The OpenAPI documents, as JSON unless said otherwise. Making one may take a while the first time.
  */
 public interface OpenApiSource {
+    /** The v2 document of the built-in kinds. */
     byte[] v2();
 
     /** The v2 document in protobuf, as client-go loads it. */
     byte[] v2Protobuf();
+
+    /** What custom resources add to the v2 document; the same list until they change. */
+    default List<V2Fragment> customV2() {
+        return List.of();
+    }
 
     /** {@code /openapi/v3}. */
     byte[] v3Index();
