@@ -25,7 +25,8 @@ public final class SelectedFields {
     }
 
     /**
-     * @param paths names from the object down; where one leads through another, the longer counts
+     * @param paths names from the object down; where one leads through another, the longer counts.
+     *     A path that meets an array continues in each of its elements
      */
     public static SelectedFields of(Collection<List<String>> paths) {
         var below =
@@ -58,6 +59,13 @@ public final class SelectedFields {
     }
 
     private JsonNode read(JsonParser parser) {
+        if (!inside.isEmpty() && parser.currentToken() == JsonToken.START_ARRAY) {
+            var array = JsonNodeFactory.instance.arrayNode();
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                array.add(read(parser));
+            }
+            return array;
+        }
         if (inside.isEmpty() || parser.currentToken() != JsonToken.START_OBJECT) {
             return new TreeReader(parser, new Position(), new StrictErrors()).read();
         }

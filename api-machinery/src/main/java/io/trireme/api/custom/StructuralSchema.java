@@ -1,5 +1,6 @@
 package io.trireme.api.custom;
 
+import io.trireme.api.Lazy;
 import io.trireme.api.schema.Schema;
 import io.trireme.api.schema.SchemaCatalog;
 
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * A schema of a CustomResourceDefinition, which must be structural (see Kubernetes' "Specifying a
@@ -29,20 +31,30 @@ public final class StructuralSchema implements Schema {
     private static final SortedMap<String, Schema> NO_PROPERTIES =
             Collections.unmodifiableSortedMap(new TreeMap<>());
 
-    private final JsonNode declaration;
-    private final Type type;
-    private final SortedMap<String, Schema> properties;
-    private final Optional<Schema> additionalProperties;
-    private final Optional<Schema> items;
-    private final Set<String> required;
+    private final Supplier<Parts> parts;
 
-    private StructuralSchema(JsonNode declaration, boolean wholeObject) {
-        this.declaration = declaration;
-        type = type(declaration);
-        properties = properties(declaration, wholeObject || flag("x-kubernetes-embedded-resource"));
-        additionalProperties = additionalProperties(declaration);
-        items = child(declaration.path("items"));
-        required = Collections.unmodifiableSet(new TreeSet<>(texts(declaration.path("required"))));
+    /** A declaration and what is read from it. */
+    private record Parts(
+            JsonNode declaration,
+            Type type,
+            SortedMap<String, Schema> properties,
+            Optional<Schema> additionalProperties,
+            Optional<Schema> items,
+            Set<String> required) {}
+
+    private StructuralSchema(Supplier<Parts> parts) {
+        this.parts = parts;
+    }
+
+    private static Parts read(JsonNode declaration, boolean wholeObject) {
+        boolean embedded = declaration.path("x-kubernetes-embedded-resource").asBoolean(false);
+        return new Parts(
+                declaration,
+                type(declaration),
+                properties(declaration, wholeObject || embedded),
+                additionalProperties(declaration),
+                child(declaration.path("items")),
+                Collections.unmodifiableSet(new TreeSet<>(texts(declaration.path("required")))));
     }
 
     /**
@@ -52,11 +64,17 @@ public final class StructuralSchema implements Schema {
      *     structural schemas, else some of it is not seen. Not copied.
      */
     public static StructuralSchema ofObject(JsonNode openApi) {
-        return new StructuralSchema(openApi, true);
+        return deferred(() -> openApi);
+    }
+
+    /** As {@link #ofObject}; the declaration is fetched when the schema is first used. */
+    public static StructuralSchema deferred(Supplier<JsonNode> openApi) {
+        return new StructuralSchema(new Lazy<>(() -> read(openApi.get(), true)));
     }
 
     private static StructuralSchema inside(JsonNode openApi) {
-        return new StructuralSchema(openApi, false);
+        var parts = read(openApi, false);
+        return new StructuralSchema(() -> parts);
     }
 
     private static Type type(JsonNode json) {
@@ -111,12 +129,12 @@ public final class StructuralSchema implements Schema {
     }
 
     private boolean flag(String extension) {
-        return declaration.path(extension).asBoolean(false);
+        return declaration().path(extension).asBoolean(false);
     }
 
     /** What was declared, with the validations of values that {@link Schema} knows nothing of. */
     public JsonNode declaration() {
-        return declaration;
+        return parts.get().declaration();
     }
 
     /** Whether the value is a whole object of Kubernetes with kind, apiVersion and metadata. */
@@ -126,12 +144,12 @@ public final class StructuralSchema implements Schema {
 
     @Override
     public boolean nullable() {
-        return declaration.path("nullable").asBoolean(false);
+        return declaration().path("nullable").asBoolean(false);
     }
 
     @Override
     public Type type() {
-        return type;
+        return parts.get().type();
     }
 
     /** None: it is of no type that Kubernetes knows by name. */
@@ -142,42 +160,42 @@ public final class StructuralSchema implements Schema {
 
     @Override
     public Optional<String> format() {
-        return Optional.ofNullable(declaration.path("format").stringValue(null));
+        return Optional.ofNullable(declaration().path("format").stringValue(null));
     }
 
     @Override
     public SortedMap<String, Schema> properties() {
-        return properties;
+        return parts.get().properties();
     }
 
     @Override
     public Optional<Schema> additionalProperties() {
-        return additionalProperties;
+        return parts.get().additionalProperties();
     }
 
     @Override
     public Optional<Schema> items() {
-        return items;
+        return parts.get().items();
     }
 
     @Override
     public Set<String> required() {
-        return required;
+        return parts.get().required();
     }
 
     @Override
     public Optional<JsonNode> defaultValue() {
-        return Optional.ofNullable(declaration.get("default"));
+        return Optional.ofNullable(declaration().get("default"));
     }
 
     @Override
     public List<String> enumValues() {
-        return texts(declaration.path("enum"));
+        return texts(declaration().path("enum"));
     }
 
     @Override
     public ListType listType() {
-        return switch (declaration.path("x-kubernetes-list-type").asString("")) {
+        return switch (declaration().path("x-kubernetes-list-type").asString("")) {
             case "set" -> ListType.SET;
             case "map" -> ListType.MAP;
             case String _ -> ListType.ATOMIC;
@@ -186,12 +204,12 @@ public final class StructuralSchema implements Schema {
 
     @Override
     public List<String> listMapKeys() {
-        return texts(declaration.path("x-kubernetes-list-map-keys"));
+        return texts(declaration().path("x-kubernetes-list-map-keys"));
     }
 
     @Override
     public boolean atomicMap() {
-        return declaration.path("x-kubernetes-map-type").asString("").equals("atomic");
+        return declaration().path("x-kubernetes-map-type").asString("").equals("atomic");
     }
 
     /** None: strategic merge patches are refused for custom resources. */

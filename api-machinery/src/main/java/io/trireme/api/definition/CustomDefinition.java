@@ -2,6 +2,8 @@ package io.trireme.api.definition;
 
 import io.trireme.api.GroupResource;
 import io.trireme.api.GroupVersionKind;
+import io.trireme.api.Lazy;
+import io.trireme.api.codec.SelectedFields;
 import io.trireme.api.custom.StructuralSchema;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.StatusConditions;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The resource that a CustomResourceDefinition declares, read from the object as it is stored: it
@@ -51,6 +54,31 @@ public final class CustomDefinition {
                     "watch");
     private static final List<String> SUBRESOURCE_VERBS = List.of("get", "patch", "update");
 
+    private static final SelectedFields SCHEMAS =
+            select("spec:versions:name", "spec:versions:schema");
+    private static final SelectedFields OUTLINE =
+            select(
+                    "kind",
+                    "apiVersion",
+                    "metadata:name",
+                    "metadata:uid",
+                    "metadata:deletionTimestamp",
+                    "metadata:finalizers",
+                    "metadata:annotations:api-approved.kubernetes.io",
+                    "spec:group",
+                    "spec:names",
+                    "spec:scope",
+                    "spec:conversion",
+                    "spec:versions:name",
+                    "spec:versions:served",
+                    "spec:versions:storage",
+                    "spec:versions:deprecated",
+                    "spec:versions:deprecationWarning",
+                    "spec:versions:subresources",
+                    "spec:versions:additionalPrinterColumns",
+                    "spec:versions:selectableFields",
+                    "status");
+
     private final JsonNode spec;
     private final JsonNode names;
     private final boolean established;
@@ -60,7 +88,10 @@ public final class CustomDefinition {
     private final SortedMap<String, StructuralSchema> schemas;
     private final List<CustomVersion> versions;
 
-    private CustomDefinition(ObjectNode crd) {
+    /**
+     * @param whole the same with its schemas
+     */
+    private CustomDefinition(ObjectNode crd, Supplier<JsonNode> whole) {
         spec = crd.path("spec");
         names = Fields.at(crd, "status", "acceptedNames");
         established = StatusConditions.isTrue(crd, ESTABLISHED);
@@ -73,7 +104,9 @@ public final class CustomDefinition {
         storageVersion = Fields.text(storage, "name");
         var byVersion = new TreeMap<String, StructuralSchema>();
         for (var version : Fields.objects(spec, "versions")) {
-            byVersion.put(apiVersion(Fields.text(version, "name")), schema(version));
+            String name = Fields.text(version, "name");
+            byVersion.put(
+                    apiVersion(name), StructuralSchema.deferred(() -> schema(whole.get(), name)));
         }
         schemas = Collections.unmodifiableSortedMap(byVersion);
         storageSchema = schemas.get(storageApiVersion());
@@ -90,7 +123,25 @@ public final class CustomDefinition {
      * @throws IllegalArgumentException if it is none that validation lets through
      */
     public static CustomDefinition of(ObjectNode crd) {
-        return new CustomDefinition(crd);
+        return new CustomDefinition(crd, () -> crd);
+    }
+
+    /**
+     * As {@link #of}, from the stored JSON. The schemas, which are nearly all of it, are parsed
+     * when they are first used.
+     */
+    public static CustomDefinition read(byte[] json) {
+        return new CustomDefinition(outline(json), new Lazy<>(() -> SCHEMAS.read(json)));
+    }
+
+    /** A stored definition without its schemas, managed fields and most annotations. */
+    public static ObjectNode outline(byte[] json) {
+        return (ObjectNode) OUTLINE.read(json);
+    }
+
+    private static SelectedFields select(String... paths) {
+        return SelectedFields.of(
+                Arrays.stream(paths).map(path -> List.of(path.split(":", -1))).toList());
     }
 
     /** Whether its objects are served; once true, it stays so until the definition is gone. */
@@ -176,12 +227,13 @@ public final class CustomDefinition {
         return new CustomVersion(definition, schema, rules);
     }
 
-    private static StructuralSchema schema(ObjectNode version) {
-        JsonNode declared = Fields.at(version, "schema", "openAPIV3Schema");
-        return StructuralSchema.ofObject(
-                declared instanceof ObjectNode
-                        ? declared
-                        : JsonNodeFactory.instance.objectNode().put("type", "object"));
+    private static JsonNode schema(JsonNode crd, String versionName) {
+        return Fields.objects(crd, "spec", "versions").stream()
+                .filter(version -> Fields.text(version, "name").equals(versionName))
+                .map(version -> Fields.at(version, "schema", "openAPIV3Schema"))
+                .filter(JsonNode::isObject)
+                .findFirst()
+                .orElseGet(() -> JsonNodeFactory.instance.objectNode().put("type", "object"));
     }
 
     private static SortedMap<String, Subresource> subresources(

@@ -46,6 +46,13 @@ final class SelectedFieldsTest {
     }
 
     @Test
+    void aPathContinuesInEachElementOfAnArray() {
+        assertEquals(
+                "{\"a\":[{\"b\":1},{},3]}",
+                read("{\"a\":[{\"b\":1,\"c\":2},{\"c\":2},3]}", List.of(List.of("a", "b"))));
+    }
+
+    @Test
     void whatIsNoJsonIsRefused() {
         assertThrows(ApiStatusException.class, () -> read("{\"a\":1", List.of(List.of("b"))));
     }

@@ -26,7 +26,8 @@ import java.util.function.Supplier;
 /**
  * Serves what the CustomResourceDefinitions declare. It follows their cache on the feed's thread: a
  * resource is served, and its cache filled, before the feed moves past the revision that
- * established it. Whoever waits for that revision finds the resource on any server.
+ * established it. Whoever waits for that revision finds the resource on any server. Schemas are
+ * parsed and their rules compiled by the first request that needs them, not here.
  */
 public final class CustomResources {
     private static final Logger log = LoggerFactory.getLogger(CustomResources.class);
@@ -41,6 +42,11 @@ public final class CustomResources {
 
     /** By the definition's name; the feed's thread only. */
     private Map<String, Served> present = new TreeMap<>();
+
+    /**
+     * The revisions of definitions that are not established or unreadable; the feed's thread only.
+     */
+    private Map<String, Revision> unserved = Map.of();
 
     /** A definition with all that was made of it. */
     private record Served(
@@ -85,14 +91,21 @@ public final class CustomResources {
 
     private void refresh() {
         var next = new TreeMap<String, Served>();
+        var stillUnserved = new HashMap<String, Revision>();
         for (var object : definitions.snapshot().objects()) {
             var before = present.get(object.name());
             if (before != null && before.revision().equals(object.revision())) {
                 next.put(object.name(), before);
                 continue;
             }
-            serve(object, before).ifPresent(one -> next.put(object.name(), one));
+            if (!object.revision().equals(unserved.get(object.name()))) {
+                serve(object, before).ifPresent(one -> next.put(object.name(), one));
+            }
+            if (!next.containsKey(object.name())) {
+                stillUnserved.put(object.name(), object.revision());
+            }
         }
+        unserved = stillUnserved;
         var gone = new HashMap<>(present);
         next.forEach((name, one) -> gone.computeIfPresent(name, (_, old) -> unless(old, one)));
         present = next;
@@ -113,8 +126,13 @@ public final class CustomResources {
 
     /** One that cannot be read must not stop the feed, and with it all resources. */
     private Optional<Served> serve(CachedObject object, Served before) {
+        // A failure of the store is the feed's to handle: it loads the caches again.
+        var loaded = StoredObject.of(object).findLoaded();
+        if (loaded.isEmpty()) {
+            return Optional.empty();
+        }
         try {
-            var definition = CustomDefinition.of(StoredObject.of(object).tree());
+            var definition = CustomDefinition.read(loaded.get().json().bytes());
             return definition.established()
                     ? Optional.of(serve(object, definition, before))
                     : Optional.empty();

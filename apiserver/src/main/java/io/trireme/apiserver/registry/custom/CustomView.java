@@ -1,5 +1,6 @@
 package io.trireme.apiserver.registry.custom;
 
+import io.trireme.api.Lazy;
 import io.trireme.api.apply.ObjectVersions;
 import io.trireme.api.codec.ObjectDecoder;
 import io.trireme.api.custom.StructuralSchema;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -44,7 +46,7 @@ final class CustomView implements ObjectView, ObjectVersions {
     private final SortedMap<String, List<String>> selectable;
 
     /** Selectable fields that an object may lack as it is stored and have as it is served. */
-    private final Set<String> defaulted;
+    private final Supplier<Set<String>> defaulted;
 
     CustomView(CustomVersion version, CustomDefinition definition, VersionConverter converter) {
         this.servedVersion = version.definition().kind().groupVersion().toString();
@@ -53,12 +55,15 @@ final class CustomView implements ObjectView, ObjectVersions {
         this.remote = definition.conversionWebhook().isPresent();
         selectable = new TreeMap<>(version.definition().selectableFields());
         selectable.keySet().removeIf(field -> field.startsWith("metadata."));
+        defaulted = new Lazy<>(this::defaultedFields);
+    }
+
+    private Set<String> defaultedFields() {
         var stored = definition.storageSchema().declaration();
-        defaulted =
-                selectable.entrySet().stream()
-                        .filter(field -> hasDefault(stored, field.getValue()))
-                        .map(Map.Entry::getKey)
-                        .collect(Collectors.toUnmodifiableSet());
+        return selectable.entrySet().stream()
+                .filter(field -> hasDefault(stored, field.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     @Override
@@ -175,7 +180,7 @@ final class CustomView implements ObjectView, ObjectVersions {
     /** Fields of which the index of stored objects does not tell the served value. */
     private Predicate<String> untoldOf(CachedObject object) {
         return field ->
-                remote || (defaulted.contains(field) && object.fields().get(field).isEmpty());
+                remote || (defaulted.get().contains(field) && object.fields().get(field).isEmpty());
     }
 
     private static boolean hasDefault(JsonNode schema, List<String> path) {

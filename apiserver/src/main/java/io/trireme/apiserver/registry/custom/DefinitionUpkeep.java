@@ -5,7 +5,11 @@ import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.write.Chore;
 
+import tools.jackson.databind.node.ObjectNode;
+
 import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
 
 /**
  * Accepts the names of CustomResourceDefinitions and establishes them, as Kubernetes' API server
@@ -23,7 +27,19 @@ public final class DefinitionUpkeep implements Chore {
 
     @Override
     public void round() throws InterruptedException {
-        var all = new ArrayList<>(definitions.kept());
+        // Names conflict only within a group.
+        var groups = new TreeMap<String, List<ObjectNode>>();
+        for (var crd : definitions.kept()) {
+            groups.computeIfAbsent(
+                            crd.path("spec").path("group").asString(""), _ -> new ArrayList<>())
+                    .add(crd);
+        }
+        for (var group : groups.values()) {
+            accept(group);
+        }
+    }
+
+    private void accept(List<ObjectNode> all) throws InterruptedException {
         for (int i = 0; i < all.size(); i++) {
             var crd = all.get(i);
             if (!ObjectMeta.deleting(crd)) {

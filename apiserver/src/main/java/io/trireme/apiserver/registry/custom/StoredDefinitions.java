@@ -1,5 +1,6 @@
 package io.trireme.apiserver.registry.custom;
 
+import io.trireme.api.definition.CustomDefinition;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
@@ -7,12 +8,16 @@ import io.trireme.apiserver.registry.object.Trees;
 import io.trireme.apiserver.registry.read.Listing;
 import io.trireme.apiserver.registry.write.Updating;
 import io.trireme.apiserver.registry.write.WriteContext;
+import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -25,6 +30,11 @@ public final class StoredDefinitions {
     private final Listing listing;
     private final Updating updating;
 
+    /** By the definition's name. Guarded by this. */
+    private Map<String, Outline> outlines = Map.of();
+
+    private record Outline(Revision revision, ObjectNode tree) {}
+
     public StoredDefinitions(
             Store store, Resource definitions, Listing listing, Updating updating) {
         this.store = store;
@@ -33,16 +43,35 @@ public final class StoredDefinitions {
         this.updating = updating;
     }
 
-    /** Those of the present, in the order of their names; none where another server keeps them. */
+    /**
+     * The {@linkplain CustomDefinition#outline outlines} of the current definitions, in the order
+     * of their names; none where another server keeps them. They are shared and must not be
+     * changed.
+     */
     List<ObjectNode> kept() throws InterruptedException {
         boolean leads = store.status().role() == StoreStatus.Role.LEADER;
         if (!leads || definitions.cache().snapshot().objects().isEmpty()) {
             return List.of();
         }
         listing.awaitPresent();
-        return definitions.cache().snapshot().objects().stream()
-                .map(object -> StoredObject.of(object).tree())
-                .toList();
+        return outlines();
+    }
+
+    /** Reads only the definitions that have changed since the last call. */
+    private synchronized List<ObjectNode> outlines() {
+        var next = new LinkedHashMap<String, Outline>();
+        for (var object : definitions.cache().snapshot().objects()) {
+            Optional.ofNullable(outlines.get(object.name()))
+                    .filter(known -> known.revision().equals(object.revision()))
+                    .or(() -> StoredObject.of(object).findLoaded().map(StoredDefinitions::outline))
+                    .ifPresent(outline -> next.put(object.name(), outline));
+        }
+        outlines = next;
+        return next.values().stream().map(Outline::tree).toList();
+    }
+
+    private static Outline outline(StoredObject object) {
+        return new Outline(object.revision(), CustomDefinition.outline(object.json().bytes()));
     }
 
     /**
