@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -19,6 +21,9 @@ import java.util.stream.Stream;
 public final class Commands {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
     private static final int MESSAGE_CHARS_MAX = 2000;
+
+    /** PIPE_BUF: a write of this size to an empty pipe is atomic and does not block. */
+    private static final int ATOMIC_PIPE_BYTES = 4096;
 
     private final List<String> prefix;
 
@@ -37,7 +42,12 @@ public final class Commands {
 
     /** Runs a program without input for at most 30 seconds, and returns its standard output. */
     public String run(String... argv) throws InterruptedException {
-        return run(List.of(argv), "", DEFAULT_TIMEOUT);
+        return run(List.of(argv), "");
+    }
+
+    /** Runs a program for at most 30 seconds, and returns its standard output. */
+    public String run(List<String> argv, String stdin) throws InterruptedException {
+        return run(argv, stdin, DEFAULT_TIMEOUT);
     }
 
     /**
@@ -62,16 +72,12 @@ public final class Commands {
     public Result execute(List<String> argv, String stdin, Duration timeout)
             throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        Process process = start(argv);
+        Process process = start(argv, stdin.getBytes(UTF_8));
         try {
             Future<String> stdout = inBackground(() -> read(process.getInputStream()));
             Future<String> stderr = inBackground(() -> read(process.getErrorStream()));
-            Future<Boolean> written = inBackground(() -> write(process.getOutputStream(), stdin));
             if (!process.waitFor(timeout)) {
                 throw new TimeoutException();
-            }
-            if (process.exitValue() == 0 && !await(written, deadline)) {
-                throw new CommandException(argv.getFirst() + " did not read all of its input");
             }
             return new Result(
                     process.exitValue(), await(stdout, deadline), await(stderr, deadline));
@@ -97,10 +103,33 @@ public final class Commands {
                                 stderr.substring(0, Math.min(stderr.length(), MESSAGE_CHARS_MAX))));
     }
 
-    private Process start(List<String> argv) {
+    /**
+     * Gives the program all of its input or none, even if this process is killed. Half of an
+     * nftables script can be a valid script that flushes a table and does not fill it again.
+     */
+    private Process start(List<String> argv, byte[] stdin) {
         var builder = new ProcessBuilder(Stream.concat(prefix.stream(), argv.stream()).toList());
         // Callers match error messages, so these must not be translated.
         builder.environment().put("LC_ALL", "C");
+        if (stdin.length <= ATOMIC_PIPE_BYTES) {
+            Process process = start(builder);
+            write(process.getOutputStream(), stdin);
+            return process;
+        }
+        try {
+            Path file = Files.createTempFile("trireme-stdin-", "");
+            try {
+                return start(builder.redirectInput(Files.write(file, stdin).toFile()));
+            } finally {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new CommandException(
+                    "cannot store the input of " + argv.getFirst() + " in a temporary file", e);
+        }
+    }
+
+    private static Process start(ProcessBuilder builder) {
         try {
             return builder.start();
         } catch (IOException e) {
@@ -130,13 +159,11 @@ public final class Commands {
         }
     }
 
-    /** Returns false if the program closed its input early; its exit code then says why. */
-    private static boolean write(OutputStream stream, String text) {
-        try (stream) {
-            stream.write(text.getBytes(UTF_8));
-            return true;
+    private static void write(OutputStream pipe, byte[] bytes) {
+        try (pipe) {
+            pipe.write(bytes);
         } catch (IOException _) {
-            return false;
+            // The program has already exited. Its exit code and message say why.
         }
     }
 }
