@@ -1,0 +1,66 @@
+package io.trireme.node.network;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
+import io.fabric8.kubernetes.api.model.NodeSpec;
+import io.fabric8.kubernetes.api.model.NodeStatus;
+import io.trireme.node.linux.IpFamily;
+import io.trireme.node.linux.IpPrefix;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The network facts of a Node. Values that cannot be parsed are left out.
+ *
+ * @param created the creation time in RFC 3339, which sorts as text
+ * @param addresses the InternalIPs that other machines can reach; none for a hollow node
+ */
+public record NodeNetwork(
+        String name, String created, List<IpPrefix> podRanges, List<InetAddress> addresses) {
+    private static final String HOLLOW_LABEL = "trireme.io/hollow";
+
+    public static NodeNetwork of(Node node) {
+        Map<String, String> labels = requireNonNullElse(node.getMetadata().getLabels(), Map.of());
+        return new NodeNetwork(
+                node.getMetadata().getName(),
+                requireNonNullElse(node.getMetadata().getCreationTimestamp(), ""),
+                podRanges(requireNonNullElse(node.getSpec(), new NodeSpec())),
+                labels.containsKey(HOLLOW_LABEL) ? List.of() : addresses(node.getStatus()));
+    }
+
+    Optional<InetAddress> findAddress(IpFamily family) {
+        return addresses.stream().filter(address -> IpFamily.of(address) == family).findFirst();
+    }
+
+    Optional<IpPrefix> findPodRange(IpFamily family) {
+        return podRanges.stream().filter(range -> range.family() == family).findFirst();
+    }
+
+    private static List<IpPrefix> podRanges(NodeSpec spec) {
+        List<String> texts = requireNonNullElse(spec.getPodCIDRs(), List.of());
+        if (texts.isEmpty()) {
+            return IpPrefix.parse(spec.getPodCIDR()).stream().toList();
+        }
+        return texts.stream().map(IpPrefix::parse).flatMap(Optional::stream).toList();
+    }
+
+    private static List<InetAddress> addresses(NodeStatus status) {
+        return Optional.ofNullable(status).map(NodeStatus::getAddresses).orElse(List.of()).stream()
+                .filter(address -> "InternalIP".equals(address.getType()))
+                .map(NodeAddress::getAddress)
+                .map(IpPrefix::parseAddress)
+                .flatMap(Optional::stream)
+                .filter(
+                        ip ->
+                                !ip.isLoopbackAddress()
+                                        && !ip.isAnyLocalAddress()
+                                        && !ip.isLinkLocalAddress()
+                                        && !ip.isMulticastAddress())
+                .toList();
+    }
+}

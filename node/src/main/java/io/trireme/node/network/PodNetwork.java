@@ -1,0 +1,224 @@
+package io.trireme.node.network;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDR;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.informer.EventHandler;
+import io.trireme.client.informer.Informer;
+import io.trireme.client.retry.RestartingThread;
+import io.trireme.node.NodeContext;
+import io.trireme.node.linux.Commands;
+import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.linux.Links;
+import io.trireme.node.linux.Nftables;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The pod network of this node. It changes nothing until it knows all Nodes and has a pod range. It
+ * syncs when the addresses or ranges of a Node change, and periodically to repair the kernel's
+ * state.
+ */
+public final class PodNetwork implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(PodNetwork.class);
+    private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration SYNC_POLL_INTERVAL = Duration.ofMillis(200);
+
+    private final PodNetworkConfig config;
+    private final NodeContext context;
+    private final Commands commands;
+    private final Duration repairInterval;
+    private final Informer<Node> nodes;
+    private final Informer<ServiceCIDR> serviceCidrs;
+    private final Masquerading masquerading;
+    private final Semaphore wakeUp = new Semaphore(0);
+    private final RestartingThread thread = new RestartingThread("pod-network", this::run);
+
+    /** The problems of the last sync, so that each is logged once. */
+    private List<String> reported = List.of();
+
+    @FunctionalInterface
+    private interface Step {
+        void run() throws InterruptedException, IOException;
+    }
+
+    private PodNetwork(
+            PodNetworkConfig config,
+            NodeContext context,
+            Commands commands,
+            Duration repairInterval) {
+        this.config = config;
+        this.context = context;
+        this.commands = commands;
+        this.repairInterval = repairInterval;
+        this.nodes = context.informers().informer(Node.class);
+        this.serviceCidrs = context.informers().informer(ServiceCIDR.class);
+        this.masquerading = new Masquerading(new Nftables(commands));
+    }
+
+    /** Starts to configure this process's network namespace, and returns at once. */
+    public static PodNetwork open(PodNetworkConfig config, NodeContext context) {
+        return open(config, context, new Commands(), REPAIR_INTERVAL);
+    }
+
+    static PodNetwork open(
+            PodNetworkConfig config,
+            NodeContext context,
+            Commands commands,
+            Duration repairInterval) {
+        var network = new PodNetwork(config, context, commands, repairInterval);
+        network.nodes.addHandler(network.wakeUpOnChangeOf(NodeNetwork::of));
+        network.serviceCidrs.addHandler(network.wakeUpOnChangeOf(PodNetwork::ranges));
+        network.thread.start();
+        return network;
+    }
+
+    /** Stops syncing, and leaves devices, routes and rules in place. */
+    @Override
+    public void close() {
+        thread.interrupt();
+        try {
+            thread.join();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run() throws InterruptedException {
+        while (true) {
+            boolean synced = nodes.hasSynced();
+            if (synced) {
+                sync();
+            }
+            Duration limit = synced ? repairInterval : SYNC_POLL_INTERVAL;
+            if (wakeUp.tryAcquire(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+                wakeUp.drainPermits();
+            }
+        }
+    }
+
+    private void sync() throws InterruptedException {
+        Optional<NodeNetwork> self = findSelf();
+        if (self.isEmpty()) {
+            return;
+        }
+        if (self.get().podRanges().isEmpty()) {
+            report(List.of("this node has no spec.podCIDR yet"));
+            return;
+        }
+        boolean serviceRangesKnown = serviceCidrs.hasSynced();
+        Links links = Links.read(commands);
+        var plan =
+                NetworkPlan.of(
+                        self.get(),
+                        nodes.list().stream().map(NodeNetwork::of).toList(),
+                        serviceRanges(),
+                        links);
+        report(plan.problems());
+        var devices = new Devices(commands);
+        var steps = new ArrayList<Step>();
+        steps.add(() -> masquerading.sync(plan));
+        steps.add(() -> new Sysctls(commands).sync(plan));
+        steps.add(() -> devices.syncBridge(plan, links));
+        steps.add(() -> devices.syncTunnel(plan, links));
+        for (IpPrefix range : self.get().podRanges()) {
+            steps.add(() -> new Routes(commands).sync(plan, range.family(), serviceRangesKnown));
+        }
+        // The node turns Ready once this file exists, so it comes last.
+        steps.add(() -> CniConfig.write(config, plan));
+        runAll(steps);
+    }
+
+    /** The configured address comes first, whatever the Node's status says. */
+    private Optional<NodeNetwork> findSelf() {
+        return nodes.find(ObjectKey.clusterScoped(context.nodeName()))
+                .map(NodeNetwork::of)
+                .map(
+                        node ->
+                                new NodeNetwork(
+                                        node.name(),
+                                        node.created(),
+                                        node.podRanges(),
+                                        Stream.concat(
+                                                        Stream.of(context.nodeAddress()),
+                                                        node.addresses().stream())
+                                                .distinct()
+                                                .toList()));
+    }
+
+    private List<IpPrefix> serviceRanges() {
+        return serviceCidrs.list().stream().flatMap(cidr -> ranges(cidr).stream()).toList();
+    }
+
+    private static List<IpPrefix> ranges(ServiceCIDR cidr) {
+        List<String> texts =
+                cidr.getSpec() == null
+                        ? List.of()
+                        : requireNonNullElse(cidr.getSpec().getCidrs(), List.of());
+        return texts.stream().map(IpPrefix::parse).flatMap(Optional::stream).toList();
+    }
+
+    /** Runs every step, even after one has failed, and then throws so that the sync is retried. */
+    private static void runAll(List<Step> steps) throws InterruptedException {
+        var failures = new ArrayList<Exception>();
+        for (Step step : steps) {
+            try {
+                step.run();
+            } catch (IOException | RuntimeException e) {
+                failures.add(e);
+            }
+        }
+        if (!failures.isEmpty()) {
+            var failure =
+                    new IllegalStateException(
+                            "cannot configure the pod network", failures.getFirst());
+            failures.stream().skip(1).forEach(failure::addSuppressed);
+            throw failure;
+        }
+    }
+
+    private void report(List<String> problems) {
+        for (String problem : problems) {
+            if (!reported.contains(problem)) {
+                log.atWarn().addKeyValue("reason", problem).log("pod network is incomplete");
+            }
+        }
+        reported = problems;
+    }
+
+    /** Ignores updates that leave the relevant part as it was, such as a Node's heartbeats. */
+    private <T extends HasMetadata> EventHandler<T> wakeUpOnChangeOf(Function<T, ?> relevant) {
+        return new EventHandler<>() {
+            @Override
+            public void added(T object) {
+                wakeUp.release();
+            }
+
+            @Override
+            public void updated(T before, T after) {
+                if (!relevant.apply(before).equals(relevant.apply(after))) {
+                    wakeUp.release();
+                }
+            }
+
+            @Override
+            public void deleted(T object) {
+                wakeUp.release();
+            }
+        };
+    }
+}

@@ -1,0 +1,127 @@
+package io.trireme.node.network;
+
+import io.trireme.node.linux.Commands;
+import io.trireme.node.linux.IpFamily;
+import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.linux.Links;
+
+import tools.jackson.databind.JsonNode;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The kernel's routes and routing rules that belong to the pod network. Others are not touched. */
+final class Routes {
+    /** Marks a route or rule as ours. */
+    private static final int PROTOCOL = 116;
+
+    /** Differs from the default, so that replacing one of our routes never replaces another's. */
+    private static final int METRIC = 116;
+
+    private static final int RULE_PRIORITY = 116;
+
+    private final Commands commands;
+
+    Routes(Commands commands) {
+        this.commands = commands;
+    }
+
+    /**
+     * @param serviceRangesKnown if false, the Service routes of an earlier run are kept
+     */
+    void sync(NetworkPlan plan, IpFamily family, boolean serviceRangesKnown)
+            throws InterruptedException {
+        var batch = new Batch("ip", "-" + family.version());
+        List<Route> desired =
+                plan.routes().stream()
+                        .filter(route -> route.destination().family() == family)
+                        .toList();
+        List<Route> actual =
+                readRoutes(family).stream()
+                        .filter(
+                                route ->
+                                        serviceRangesKnown
+                                                || !route.device().equals(NetworkPlan.BRIDGE))
+                        .toList();
+        batch.addEach(desired, actual, Routes::replacement);
+        // A route that changes is replaced in one step, and must not be deleted afterwards.
+        batch.addEach(identities(actual), identities(desired), route -> "route delete " + route);
+
+        boolean usesPodTable = desired.stream().anyMatch(route -> route.table() == Route.POD_TABLE);
+        List<IpPrefix> desiredRules =
+                plan.self().findPodRange(family).filter(_ -> usesPodTable).stream().toList();
+        List<IpPrefix> actualRules = readRuleSources(family);
+        batch.addEach(desiredRules, actualRules, source -> "rule add " + rule(source));
+        batch.addEach(actualRules, desiredRules, source -> "rule delete " + rule(source));
+        batch.run(commands);
+    }
+
+    private static List<String> identities(List<Route> routes) {
+        return routes.stream().map(Routes::identity).toList();
+    }
+
+    private static String identity(Route route) {
+        return "%s table %d proto %d metric %d"
+                .formatted(route.destination(), route.table(), PROTOCOL, METRIC);
+    }
+
+    private static String replacement(Route route) {
+        boolean onLink =
+                route.device().equals(NetworkPlan.VXLAN)
+                        && route.destination().family() == IpFamily.IPV4;
+        return "route replace "
+                + identity(route)
+                + route.gateway().map(gateway -> " via " + gateway.getHostAddress()).orElse("")
+                + " dev "
+                + route.device()
+                + (onLink ? " onlink" : "")
+                + route.source().map(source -> " src " + source.getHostAddress()).orElse("");
+    }
+
+    private static String rule(IpPrefix source) {
+        return "priority %d from %s table %d protocol %d"
+                .formatted(RULE_PRIORITY, source, Route.POD_TABLE, PROTOCOL);
+    }
+
+    private List<Route> readRoutes(IpFamily family) throws InterruptedException {
+        var routes = new ArrayList<Route>();
+        String query =
+                "-%d route show table all proto %d metric %d"
+                        .formatted(family.version(), PROTOCOL, METRIC);
+        for (JsonNode json : Links.queryIp(commands, query)) {
+            String destination = json.path("dst").asString("");
+            IpPrefix.parse(destination)
+                    .or(() -> IpPrefix.parseAddress(destination).map(IpPrefix::of))
+                    .map(
+                            prefix ->
+                                    new Route(
+                                            json.path("table").asInt(Route.MAIN_TABLE),
+                                            prefix,
+                                            address(json, "gateway"),
+                                            json.path("dev").asString(""),
+                                            address(json, "prefsrc")))
+                    .ifPresent(routes::add);
+        }
+        return routes;
+    }
+
+    private List<IpPrefix> readRuleSources(IpFamily family) throws InterruptedException {
+        return Links.queryIp(commands, "-%d -details rule show".formatted(family.version()))
+                .stream()
+                .filter(json -> json.path("protocol").asInt(0) == PROTOCOL)
+                .map(
+                        json ->
+                                IpPrefix.parse(
+                                        json.path("src").asString("")
+                                                + "/"
+                                                + json.path("srclen").asString("")))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static Optional<InetAddress> address(JsonNode json, String field) {
+        return IpPrefix.parseAddress(json.path(field).asString(""));
+    }
+}

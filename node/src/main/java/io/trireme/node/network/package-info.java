@@ -1,0 +1,10 @@
+/**
+ * The pod network: the CNI configuration of this node, routes to the pods of other nodes, and the
+ * masquerading of traffic that leaves the cluster.
+ *
+ * <p>{@code NetworkPlan} is the pure core. {@code PodNetwork} has one thread, which compares the
+ * plan with the kernel and changes only what differs. It owns two devices, the nftables table
+ * {@code inet trireme-network}, and the routes and routing rules that carry its protocol number.
+ * The CNI plugins create the pods' devices and assign their addresses.
+ */
+package io.trireme.node.network;

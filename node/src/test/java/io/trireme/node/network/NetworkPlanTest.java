@@ -1,0 +1,143 @@
+package io.trireme.node.network;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.linux.Links;
+
+import org.junit.jupiter.api.Test;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+final class NetworkPlanTest {
+    private static final Node SELF = node("self", "10.244.0.0/24", "192.168.1.1");
+
+    @Test
+    void nodeInTheSameSubnetGetsADirectRoute() {
+        NetworkPlan plan = plan(node("a", "10.244.1.0/24", "192.168.1.2"));
+
+        assertEquals(List.of("254 10.244.1.0/24 192.168.1.2 eth0"), routes(plan));
+        assertEquals(List.of(), plan.tunnelPeers());
+        assertEquals(8950, plan.mtu());
+    }
+
+    @Test
+    void nodeInAnotherSubnetIsReachedThroughTheTunnel() {
+        NetworkPlan plan = plan(node("a", "10.244.1.0/24", "192.168.2.2"));
+
+        assertEquals(
+                List.of(
+                        "254 10.244.1.0/24 10.244.1.1 trireme-vxlan",
+                        "116 192.168.2.2/32 10.244.1.1 trireme-vxlan"),
+                routes(plan));
+        // The MAC address begins the MD5 sum of "a". Nodes of other versions rely on it.
+        assertEquals(
+                List.of(new TunnelPeer(ip("10.244.1.1"), "0e:c1:75:b9:c0:f1", ip("192.168.2.2"))),
+                plan.tunnelPeers());
+    }
+
+    @Test
+    void hollowAndLoopbackNodesAreIgnored() {
+        Node hollow = node("hollow", "10.244.1.0/24", "192.168.1.2");
+        hollow.getMetadata().setLabels(Map.of("trireme.io/hollow", "true"));
+
+        NetworkPlan plan =
+                plan(
+                        hollow,
+                        node("loopback", "10.244.2.0/24", "127.0.0.2"),
+                        node("new", "10.244.3.0/24"));
+
+        assertEquals(List.of(), routes(plan));
+        assertEquals(List.of(), plan.problems());
+        assertEquals(List.of(ip("192.168.1.1")), plan.nodeAddresses());
+    }
+
+    @Test
+    void badNodesAreReportedAndDoNotAffectOthers() {
+        Node older = node("z-older", "10.244.1.0/24", "192.168.1.2");
+        older.getMetadata().setCreationTimestamp("2001-01-01T00:00:00Z");
+
+        NetworkPlan plan =
+                plan(
+                        node("a", "10.244.1.128/25", "192.168.1.3"),
+                        node("b", "192.168.0.0/16", "192.168.1.4"),
+                        node("c", "10.244.3.0/24", "192.168.1.1"),
+                        node("d", "10.244.4.0/24", "fd00::4"),
+                        node("e", "10.244.5.0/24; reboot", "192.168.1.5"),
+                        older);
+
+        assertEquals(List.of("254 10.244.1.0/24 192.168.1.2 eth0"), routes(plan));
+        assertEquals(
+                List.of(
+                        "node a, pod range 10.244.1.128/25: it overlaps the pod range of another node",
+                        "node b, pod range 192.168.0.0/16: it contains the address of a node",
+                        "node c, pod range 10.244.3.0/24: the node has the same address as this one",
+                        "node d, pod range 10.244.4.0/24: the node has no InternalIP in the family of this node's"),
+                plan.problems());
+    }
+
+    @Test
+    void addressOnNoDeviceIsAnError() {
+        var failure =
+                assertThrows(
+                        IllegalStateException.class,
+                        () ->
+                                NetworkPlan.of(
+                                        NodeNetwork.of(SELF),
+                                        List.of(),
+                                        List.of(),
+                                        new Links(List.of())));
+
+        assertEquals("no network device has the node's address 192.168.1.1", failure.getMessage());
+    }
+
+    private static NetworkPlan plan(Node... others) {
+        var address =
+                new Links.Address(
+                        ip("192.168.1.1"), IpPrefix.parse("192.168.1.0/24").orElseThrow());
+        var links =
+                new Links(
+                        List.of(
+                                new Links.Link(
+                                        "eth0",
+                                        "",
+                                        9000,
+                                        true,
+                                        List.of(address),
+                                        Optional.empty())));
+        return NetworkPlan.of(
+                NodeNetwork.of(SELF),
+                Stream.concat(Stream.of(SELF), Stream.of(others)).map(NodeNetwork::of).toList(),
+                List.of(),
+                links);
+    }
+
+    private static List<String> routes(NetworkPlan plan) {
+        return plan.routes().stream()
+                .map(
+                        route ->
+                                "%d %s %s %s"
+                                        .formatted(
+                                                route.table(),
+                                                route.destination(),
+                                                route.gateway().orElseThrow().getHostAddress(),
+                                                route.device()))
+                .toList();
+    }
+
+    private static Node node(String name, String podRange, String... addresses) {
+        Node node = TestCluster.nodeObject(name, List.of(podRange), addresses);
+        node.getMetadata().setCreationTimestamp("2002-01-01T00:00:00Z");
+        return node;
+    }
+
+    private static InetAddress ip(String text) {
+        return InetAddress.ofLiteral(text);
+    }
+}

@@ -1,0 +1,150 @@
+package io.trireme.node.network;
+
+import static io.trireme.node.network.TestCluster.eventually;
+import static io.trireme.node.network.TestHost.PORT;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.trireme.client.ApiClient;
+import io.trireme.node.linux.NetworkNamespace;
+import io.trireme.node.network.TestHost.Reply;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Real packets between real namespaces. The tests share one {@link TestCluster}. */
+final class PodNetworkIT {
+    private static final List<TestHost> pods = new ArrayList<>();
+    private static TestCluster cluster;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cluster = new TestCluster(directory);
+        for (int node : List.of(1, 1, 2, 3)) {
+            pods.add(cluster.pod("pod" + pods.size(), cluster.node(node)));
+        }
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        cluster.close();
+    }
+
+    @Test
+    void podsAndNodesReachEachOtherWithoutNat() throws Exception {
+        List<TestHost> all =
+                Stream.concat(pods.stream(), Stream.of(1, 2, 3).map(cluster::node)).toList();
+        for (TestHost client : all) {
+            for (TestHost server : all) {
+                for (String address : List.of(server.ipv4(), server.ipv6())) {
+                    try (Socket socket = client.connect(address, PORT, TestHost.LONG)) {
+                        assertEquals(
+                                new Reply(server.name(), socket.getLocalAddress()),
+                                TestHost.exchange(socket, ""));
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    void egressIsMasqueraded() throws Exception {
+        TestHost outside = cluster.outside();
+
+        assertEquals(
+                new Reply(outside, cluster.node(1).ipv4()),
+                pods.getFirst().tcp(outside.ipv4(), PORT));
+        assertEquals(
+                new Reply(outside, cluster.node(1).ipv6()),
+                pods.getFirst().tcp(outside.ipv6(), PORT));
+    }
+
+    @Test
+    void fullSizedPacketsFitThroughTheTunnel() throws Exception {
+        TestHost client = pods.getFirst();
+        TestHost server = pods.getLast();
+
+        assertTrue(client.namespace().run("ip", "link", "show", "eth0").contains(" mtu 1450 "));
+        try (Socket socket = client.connect(server.ipv4(), PORT, TestHost.LONG)) {
+            assertEquals(
+                    new Reply(server, client.ipv4()),
+                    TestHost.exchange(socket, "x".repeat(1_000_000)));
+        }
+    }
+
+    @Test
+    void routesFollowANodeAndForeignRoutesStay() throws Exception {
+        var nodes = new ApiClient(cluster.api()).resource(Node.class);
+        NetworkNamespace node = cluster.node(2).namespace();
+        node.ip("route add 10.244.7.0/24 via 192.168.1.77 proto static");
+        String before = state(node);
+
+        Node added =
+                nodes.create(
+                        TestCluster.nodeObject("node7", List.of("10.244.7.0/24"), "192.168.1.7"));
+        eventually().until(() -> state(node).contains("10.244.7.0/24 via 192.168.1.7 dev eth0"));
+        added.getStatus().getAddresses().getFirst().setAddress("192.168.2.7");
+        Node moved = nodes.updateStatus(added);
+        eventually()
+                .until(
+                        () ->
+                                state(node)
+                                        .contains(
+                                                "10.244.7.0/24 via 10.244.7.1 dev trireme-vxlan"));
+        assertFalse(state(node).contains("via 192.168.1.7 "));
+        nodes.delete(moved);
+
+        eventually().untilAsserted(() -> assertEquals(before, state(node)));
+    }
+
+    @Test
+    void restartChangesNothingAndDamageIsRepaired() throws Exception {
+        NetworkNamespace node = cluster.node(3).namespace();
+        Path config = cluster.cniConfig(cluster.node(3));
+        String before = state(node);
+        var written = Files.getLastModifiedTime(config);
+        String device = node.run("ip", "link", "show", NetworkPlan.VXLAN);
+        node.ip("route add 10.244.99.0/24 dev eth0 proto 116 metric 116");
+
+        cluster.restartNetwork(3, Duration.ofMillis(200));
+        eventually().untilAsserted(() -> assertEquals(before, state(node)));
+        assertEquals(device, node.run("ip", "link", "show", NetworkPlan.VXLAN));
+        node.run("nft", "flush table inet trireme-network");
+        node.ip("link delete " + NetworkPlan.VXLAN + "\nrule delete priority 116");
+
+        eventually().ignoreExceptions().untilAsserted(() -> assertEquals(before, state(node)));
+        assertEquals(written, Files.getLastModifiedTime(config));
+        assertEquals(
+                new Reply(pods.getFirst(), pods.getLast().ipv4()),
+                pods.getLast().tcp(pods.getFirst().ipv4(), PORT));
+        cluster.restartNetwork(3, Duration.ofHours(1));
+    }
+
+    private static String state(NetworkNamespace node) throws InterruptedException {
+        return node.run(
+                "sh",
+                "-ec",
+                """
+                        for family in -4 -6; do
+                          ip $family route show table main | grep -v 'proto kernel' | sort
+                          ip $family route show table all proto 116 | sort
+                          ip $family rule show
+                        done
+                        ip neighbor show nud permanent | sort
+                        bridge fdb show dev trireme-vxlan | sort
+                        nft list ruleset""");
+    }
+}
