@@ -1,0 +1,112 @@
+package io.trireme.node.proxy;
+
+import io.trireme.client.retry.RestartingThread;
+import io.trireme.node.linux.Commands;
+import io.trireme.node.linux.IpFamily;
+import io.trireme.node.linux.Links;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+
+/**
+ * The deletion of stale UDP conntrack entries. UDP has no close, so a client that keeps sending
+ * would stay with a removed endpoint for ever. Reading a large conntrack table is slow, so this has
+ * a thread of its own and does not delay rule updates.
+ */
+final class ConntrackCleaner {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final Commands commands;
+    private final ProxyMetrics metrics;
+    private final Map<Frontend, List<Backend>> pending = new ConcurrentHashMap<>();
+    private final Semaphore wakeUp = new Semaphore(0);
+
+    /** Used by the cleaner's thread only. */
+    private final Map<Frontend, List<Backend>> batch = new HashMap<>();
+
+    ConntrackCleaner(Commands commands, ProxyMetrics metrics) {
+        this.commands = commands;
+        this.metrics = metrics;
+    }
+
+    /** Schedules the deletion of flows to these frontends that lead to other backends. */
+    void retainOnly(Map<Frontend, List<Backend>> backends) {
+        if (!backends.isEmpty()) {
+            pending.putAll(backends);
+            wakeUp.release();
+        }
+    }
+
+    /** The work of a {@link RestartingThread}. After a failure, the batch is tried again. */
+    void run() throws InterruptedException {
+        while (true) {
+            wakeUp.drainPermits();
+            pending.keySet().forEach(frontend -> batch.put(frontend, pending.remove(frontend)));
+            for (IpFamily family : IpFamily.values()) {
+                if (batch.keySet().stream().anyMatch(frontend -> frontend.family() == family)) {
+                    clean(family, batch);
+                }
+            }
+            batch.clear();
+            wakeUp.acquire();
+        }
+    }
+
+    private void clean(IpFamily family, Map<Frontend, List<Backend>> backends)
+            throws InterruptedException {
+        long start = System.nanoTime();
+        Links links =
+                backends.keySet().stream().anyMatch(Frontend::isNodePort)
+                        ? Links.read(commands)
+                        : new Links(List.of());
+        var dump =
+                List.of(
+                        "conntrack",
+                        "--dump",
+                        "--family",
+                        "ipv" + family.version(),
+                        "--proto",
+                        "udp");
+        List<UdpFlow> stale =
+                commands.run(dump, "", TIMEOUT)
+                        .lines()
+                        .map(UdpFlow::parse)
+                        .flatMap(Optional::stream)
+                        .distinct()
+                        .filter(flow -> flow.isStale(backends, links::isLocal))
+                        .toList();
+        long deleted = 0;
+        for (UdpFlow flow : stale) {
+            deleted += delete(flow);
+        }
+        metrics.conntrackCleaned(family, start, deleted);
+    }
+
+    private long delete(UdpFlow flow) throws InterruptedException {
+        var argv =
+                List.of(
+                        "conntrack",
+                        "--delete",
+                        "--proto",
+                        "udp",
+                        "--orig-dst",
+                        flow.destination().getHostAddress(),
+                        "--orig-port-dst",
+                        Integer.toString(flow.port()),
+                        "--reply-src",
+                        flow.backend().address().getHostAddress(),
+                        "--reply-port-src",
+                        Integer.toString(flow.backend().port()));
+        Commands.Result result = commands.execute(argv, "", TIMEOUT);
+        // conntrack exits with 1 if the entries have expired since they were listed.
+        if (result.exitCode() != 0 && !result.stderr().contains(" 0 flow entries")) {
+            throw Commands.failure(argv, result);
+        }
+        return result.stdout().lines().count();
+    }
+}

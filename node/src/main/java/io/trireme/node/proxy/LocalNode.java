@@ -1,0 +1,25 @@
+package io.trireme.node.proxy;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.network.NodeNetwork;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The facts about this node that the rules depend on.
+ *
+ * @param zone empty if the node has no zone label
+ */
+record LocalNode(String name, String zone, List<IpPrefix> podRanges) {
+    static LocalNode of(Node node) {
+        Map<String, String> labels = requireNonNullElse(node.getMetadata().getLabels(), Map.of());
+        return new LocalNode(
+                node.getMetadata().getName(),
+                labels.getOrDefault("topology.kubernetes.io/zone", ""),
+                NodeNetwork.of(node).podRanges());
+    }
+}

@@ -1,0 +1,184 @@
+package io.trireme.node.proxy;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.informer.EventHandler;
+import io.trireme.client.informer.Informer;
+import io.trireme.client.informer.InformerOptions;
+import io.trireme.node.NodeContext;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/**
+ * The proxy's view of the API: its informers, and the Services that changed since the last sync.
+ */
+final class ServiceChanges {
+    private static final Logger log = LoggerFactory.getLogger(ServiceChanges.class);
+    private static final String SERVICE_NAME_LABEL = "kubernetes.io/service-name";
+    private static final String TRIGGER_TIME = "endpoints.kubernetes.io/last-change-trigger-time";
+    private static final String BY_SERVICE = "proxy-service";
+
+    private final String nodeName;
+    private final Informer<Service> services;
+    private final Informer<EndpointSlice> slices;
+    private final Informer<Node> nodes;
+    private final Set<ObjectKey> changed = ConcurrentHashMap.newKeySet();
+    private final Map<ObjectKey, Instant> triggerTimes = new ConcurrentHashMap<>();
+    private final Semaphore wakeUp = new Semaphore(0);
+
+    /** The plans of some Services, and when the control plane saw the causes of their changes. */
+    record Batch(SortedMap<ObjectKey, ServicePlan> plans, List<Instant> triggerTimes) {}
+
+    ServiceChanges(NodeContext context) {
+        nodeName = context.nodeName();
+        services = context.informers().informer(Service.class);
+        slices = context.informers().informer(EndpointSlice.class);
+        nodes =
+                context.informers()
+                        .informer(Node.class, InformerOptions.fields("metadata.name=" + nodeName));
+    }
+
+    void subscribe(ProxyMetrics metrics) {
+        slices.addIndex(
+                BY_SERVICE, slice -> serviceOf(slice).stream().map(ObjectKey::toString).toList());
+        services.addHandler(
+                handler(
+                        (_, service) -> {
+                            metrics.serviceChanged();
+                            changed.add(ObjectKey.of(service));
+                        }));
+        slices.addHandler(
+                handler(
+                        (before, slice) -> {
+                            metrics.endpointsChanged();
+                            before.ifPresent(old -> sliceUpdated(old, slice));
+                            serviceOf(slice).ifPresent(changed::add);
+                        }));
+        nodes.addHandler(handler((_, _) -> {}));
+    }
+
+    boolean hasSynced() {
+        return services.hasSynced() && slices.hasSynced() && nodes.hasSynced();
+    }
+
+    /** Waits until an object has changed since the last call, or the time is over. */
+    void await(Duration limit) throws InterruptedException {
+        if (wakeUp.tryAcquire(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+            wakeUp.drainPermits();
+        }
+    }
+
+    /** Empty while the Node does not exist. */
+    Optional<LocalNode> findLocalNode() {
+        return nodes.find(ObjectKey.clusterScoped(nodeName)).map(LocalNode::of);
+    }
+
+    Batch takeAll(LocalNode node) {
+        services.list().forEach(service -> changed.add(ObjectKey.of(service)));
+        return takeChanged(node);
+    }
+
+    Batch takeChanged(LocalNode node) {
+        var batch = new Batch(new TreeMap<>(), new ArrayList<>());
+        for (ObjectKey key : List.copyOf(changed)) {
+            // The key is removed before the cache is read, so a later change is not missed.
+            changed.remove(key);
+            Optional.ofNullable(triggerTimes.remove(key)).ifPresent(batch.triggerTimes()::add);
+            batch.plans().put(key, plan(key, node));
+        }
+        return batch;
+    }
+
+    private ServicePlan plan(ObjectKey key, LocalNode node) {
+        try {
+            ServicePlan plan =
+                    services.find(key)
+                            .map(
+                                    service ->
+                                            ServicePlan.of(
+                                                    service,
+                                                    slices.byIndex(BY_SERVICE, key.toString()),
+                                                    node))
+                            .orElse(ServicePlan.NONE);
+            if (!plan.problems().isEmpty()) {
+                log.atWarn()
+                        .addKeyValue("service", key)
+                        .addKeyValue("problems", plan.problems())
+                        .log("parts of a Service are ignored");
+            }
+            return plan;
+        } catch (RuntimeException e) {
+            // One malformed Service must not keep the others from being programmed.
+            log.atError().setCause(e).addKeyValue("service", key).log("Service is ignored");
+            return ServicePlan.NONE;
+        }
+    }
+
+    private void sliceUpdated(EndpointSlice before, EndpointSlice after) {
+        triggerTime(after)
+                .filter(time -> !Optional.of(time).equals(triggerTime(before)))
+                .ifPresent(
+                        time ->
+                                serviceOf(after)
+                                        .ifPresent(key -> triggerTimes.putIfAbsent(key, time)));
+        // The label may have changed, which moves the slice from one Service to another.
+        serviceOf(before).ifPresent(changed::add);
+    }
+
+    private static Optional<Instant> triggerTime(EndpointSlice slice) {
+        try {
+            return Optional.ofNullable(slice.getMetadata().getAnnotations())
+                    .map(all -> all.get(TRIGGER_TIME))
+                    .map(Instant::parse);
+        } catch (DateTimeParseException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<ObjectKey> serviceOf(EndpointSlice slice) {
+        return Optional.ofNullable(slice.getMetadata().getLabels())
+                .map(labels -> labels.get(SERVICE_NAME_LABEL))
+                .map(name -> new ObjectKey(ObjectKey.of(slice).namespace(), name));
+    }
+
+    /** The action gets the object, and after an update also its previous state. */
+    private <T extends HasMetadata> EventHandler<T> handler(BiConsumer<Optional<T>, T> action) {
+        return new EventHandler<>() {
+            @Override
+            public void added(T object) {
+                action.accept(Optional.empty(), object);
+                wakeUp.release();
+            }
+
+            @Override
+            public void updated(T before, T after) {
+                action.accept(Optional.of(before), after);
+                wakeUp.release();
+            }
+
+            @Override
+            public void deleted(T object) {
+                added(object);
+            }
+        };
+    }
+}

@@ -1,0 +1,202 @@
+package io.trireme.node.proxy;
+
+import io.trireme.client.retry.RestartingThread;
+import io.trireme.node.NodeContext;
+import io.trireme.node.linux.CommandException;
+import io.trireme.node.linux.Commands;
+import io.trireme.node.linux.IpFamily;
+import io.trireme.node.linux.Nftables;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The service proxy. It leaves the kernel's rules alone until its informers have synced, rewrites
+ * the table in one transaction, and from then on applies only differences. After any failure it
+ * starts again with a rewrite.
+ */
+public final class ServiceProxy implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ServiceProxy.class);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration SYNC_POLL_INTERVAL = Duration.ofMillis(200);
+
+    /** Repairs edits by other programs that are too small for the periodic check to notice. */
+    private static final Duration FULL_SYNC_INTERVAL = Duration.ofHours(1);
+
+    /** Load balancers are asked to avoid the node once syncs have failed for this long. */
+    private static final Duration FAILURE_TOLERANCE = Duration.ofMinutes(1);
+
+    private final Nftables nftables;
+    private final Duration checkInterval;
+    private final ProxyMetrics metrics;
+    private final ServiceChanges changes;
+    private final ConntrackCleaner conntrack;
+    private final HealthCheckServers healthChecks;
+    private final List<RestartingThread> threads;
+
+    /** The last known state of the Node; the rules keep using it if the Node is deleted. */
+    private LocalNode node;
+
+    private volatile Optional<Failure> failure = Optional.empty();
+
+    private record Failure(long sinceNanos, String message) {}
+
+    private ServiceProxy(
+            NodeContext context,
+            Commands commands,
+            InetAddress healthCheckAddress,
+            Duration checkInterval) {
+        this.nftables = new Nftables(commands);
+        this.checkInterval = checkInterval;
+        this.metrics = new ProxyMetrics(context.metrics(), context.clock());
+        this.changes = new ServiceChanges(context);
+        this.conntrack = new ConntrackCleaner(commands, metrics);
+        this.healthChecks =
+                new HealthCheckServers(
+                        context.eventLoops(), healthCheckAddress, () -> healthProblems().isEmpty());
+        this.node = new LocalNode(context.nodeName(), "", List.of());
+        this.threads =
+                List.of(
+                        new RestartingThread("service-proxy", this::run),
+                        new RestartingThread("conntrack-cleaner", conntrack::run));
+    }
+
+    /** Starts the proxy in this process's network namespace, and returns at once. */
+    public static ServiceProxy open(NodeContext context) {
+        return open(context, new Commands(), new InetSocketAddress(0).getAddress(), CHECK_INTERVAL);
+    }
+
+    static ServiceProxy open(
+            NodeContext context,
+            Commands commands,
+            InetAddress healthCheckAddress,
+            Duration checkInterval) {
+        var proxy = new ServiceProxy(context, commands, healthCheckAddress, checkInterval);
+        proxy.changes.subscribe(proxy.metrics);
+        proxy.threads.forEach(RestartingThread::start);
+        return proxy;
+    }
+
+    /** Empty unless the rules could not be written for a minute. */
+    public List<String> healthProblems() {
+        return failure.filter(failed -> hasElapsed(FAILURE_TOLERANCE, failed.sinceNanos())).stream()
+                .map(failed -> "Service rules cannot be written: " + failed.message())
+                .toList();
+    }
+
+    /** Stops updating the rules and leaves them in the kernel. */
+    @Override
+    public void close() {
+        threads.forEach(RestartingThread::interrupt);
+        try {
+            for (RestartingThread thread : threads) {
+                thread.join();
+            }
+            healthChecks.close();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run() throws InterruptedException {
+        while (!changes.hasSynced()) {
+            changes.await(SYNC_POLL_INTERVAL);
+        }
+        try {
+            while (true) {
+                followChanges(syncAll());
+            }
+        } catch (CommandException e) {
+            metrics.syncFailed();
+            failure =
+                    Optional.of(
+                            new Failure(
+                                    failure.map(Failure::sinceNanos).orElseGet(System::nanoTime),
+                                    e.getMessage()));
+            throw e;
+        }
+    }
+
+    private Ruleset syncAll() throws InterruptedException {
+        long start = System.nanoTime();
+        node = changes.findLocalNode().orElse(node);
+        var ruleset = new Ruleset(node);
+        ServiceChanges.Batch batch = changes.takeAll(node);
+        Ruleset.Change change = ruleset.update(batch.plans());
+        try {
+            nftables.apply(Transaction.full(ruleset.objects(), nftables.list(BaseRules.TABLE)));
+        } catch (CommandException e) {
+            // Another version, or another program, may have defined a base chain differently.
+            metrics.syncFailed();
+            log.atWarn()
+                    .addKeyValue("cause", e.getMessage())
+                    .log("cannot rewrite the Service table; replacing it");
+            nftables.apply(Transaction.replace(ruleset.objects()));
+        }
+        failure = Optional.empty();
+        metrics.synced(true, start);
+        afterSync(batch, change, true);
+        log.atInfo().addKeyValue("services", batch.plans().size()).log("Service rules written");
+        return ruleset;
+    }
+
+    /** Returns when the whole table has to be written again. */
+    private void followChanges(Ruleset ruleset) throws InterruptedException {
+        long start = System.nanoTime();
+        long lastCheck = start;
+        while (!hasElapsed(FULL_SYNC_INTERVAL, start)) {
+            changes.await(checkInterval.minusNanos(System.nanoTime() - lastCheck));
+            if (!changes.findLocalNode().orElse(node).equals(node)) {
+                return;
+            }
+            syncChanged(ruleset);
+            if (hasElapsed(checkInterval, lastCheck)) {
+                if (!nftables.isSetInUse(BaseRules.TABLE, BaseRules.hairpinSet(IpFamily.IPV4))) {
+                    log.atWarn().log("Service rules were removed by another program");
+                    return;
+                }
+                healthChecks.listen();
+                lastCheck = System.nanoTime();
+            }
+        }
+    }
+
+    private void syncChanged(Ruleset ruleset) throws InterruptedException {
+        long start = System.nanoTime();
+        ServiceChanges.Batch batch = changes.takeChanged(node);
+        if (batch.plans().isEmpty()) {
+            return;
+        }
+        Ruleset.Change change = ruleset.update(batch.plans());
+        String script = Transaction.incremental(change.added(), change.deleted());
+        if (!script.isEmpty()) {
+            nftables.apply(script);
+        }
+        metrics.synced(false, start);
+        afterSync(batch, change, false);
+    }
+
+    private void afterSync(ServiceChanges.Batch batch, Ruleset.Change change, boolean full)
+            throws InterruptedException {
+        batch.triggerTimes().forEach(metrics::programmed);
+        conntrack.retainOnly(change.udpBackends());
+        healthChecks.update(batch.plans(), full);
+        for (Ruleset.Conflict conflict : change.conflicts()) {
+            log.atWarn()
+                    .addKeyValue("service", conflict.loser())
+                    .addKeyValue("frontend", conflict.frontend())
+                    .addKeyValue("usedBy", conflict.winner())
+                    .log("address and port are used by another Service");
+        }
+    }
+
+    private static boolean hasElapsed(Duration duration, long sinceNanos) {
+        return System.nanoTime() - sinceNanos >= duration.toNanos();
+    }
+}

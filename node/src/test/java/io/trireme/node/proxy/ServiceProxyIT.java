@@ -1,0 +1,464 @@
+package io.trireme.node.proxy;
+
+import static io.trireme.node.network.TestCluster.eventually;
+import static io.trireme.node.network.TestHost.LONG;
+import static io.trireme.node.network.TestHost.SHORT;
+import static io.trireme.node.network.TestHost.exchange;
+import static io.trireme.node.proxy.TestService.loadBalancer;
+import static io.trireme.node.proxy.TestService.ready;
+import static io.trireme.node.proxy.TestService.service;
+import static io.trireme.node.proxy.TestService.slice;
+import static io.trireme.node.proxy.TestService.terminating;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.fabric8.kubernetes.api.model.ClientIPConfig;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.SessionAffinityConfig;
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.trireme.client.ApiClient;
+import io.trireme.node.NodeContext;
+import io.trireme.node.linux.Nftables;
+import io.trireme.node.network.TestCluster;
+import io.trireme.node.network.TestHost;
+import io.trireme.node.network.TestHost.Reply;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Real TCP and UDP through the kernel's rules, on nodes 1 and 3 of a {@link TestCluster}. These two
+ * are joined by VXLAN. The pods {@code client} and {@code near} are on node 1, {@code far} on node
+ * 3.
+ */
+final class ServiceProxyIT {
+    private static final String FAILURES =
+            "kubeproxy_sync_proxy_rules_nftables_sync_failures_total";
+    private static final String FULL_SYNCS = "kubeproxy_sync_full_proxy_rules_duration_seconds";
+    private static final Duration NEVER = Duration.ofHours(1);
+
+    private static TestCluster cluster;
+    private static ApiClient api;
+    private static TestHost node1;
+    private static TestHost node3;
+    private static TestHost outside;
+    private static TestHost client;
+    private static TestHost near;
+    private static TestHost far;
+    private static int markers;
+
+    private static final List<Running> proxies = new ArrayList<>();
+
+    private record Running(ServiceProxy proxy, NodeContext context) {}
+
+    @BeforeAll
+    static void startCluster(@TempDir Path directory) throws Exception {
+        cluster = new TestCluster(directory);
+        api = new ApiClient(cluster.api());
+        node1 = cluster.node(1);
+        node3 = cluster.node(3);
+        outside = cluster.outside();
+        client = cluster.pod("client", node1);
+        near = cluster.pod("near", node1);
+        far = cluster.pod("far", node3);
+        proxies.add(open(node1, NEVER));
+        proxies.add(open(node3, NEVER));
+    }
+
+    @AfterAll
+    static void stopCluster() throws Exception {
+        proxies.forEach(running -> running.proxy().close());
+        cluster.close();
+    }
+
+    /** A failed transaction is repaired by a full sync, so only the metrics would show it. */
+    @AfterEach
+    void noTransactionFailed() {
+        for (Running running : proxies) {
+            assertEquals(0, running.context().metrics().counter(FAILURES).getCount());
+        }
+    }
+
+    @Test
+    void clusterIpBalancesAndKeepsThePodsAddress() throws Exception {
+        create(
+                service("web", "10.96.1.1", "fd96::11"),
+                ready(near.ipv4(), "node1"),
+                ready(far.ipv4(), "node3"));
+        cluster.api()
+                .add(slice("web", "IPv6", ready(near.ipv6(), "node1"), ready(far.ipv6(), "node3")));
+        awaitProgrammed();
+
+        for (String source : List.of(client.ipv4(), client.ipv6())) {
+            String address = source.contains(":") ? "fd96::11" : "10.96.1.1";
+            var tcp = new HashSet<Reply>();
+            var udp = new HashSet<Reply>();
+            for (int i = 0; i < 40; i++) {
+                tcp.add(client.tcp(address, 80));
+                udp.add(exchange(client.udpFlow(address, 80), LONG));
+            }
+            assertEquals(Set.of(new Reply(near, source), new Reply(far, source)), tcp);
+            assertEquals(tcp, udp);
+            assertEquals(Set.of("far", "near"), servers(node1, address));
+        }
+    }
+
+    @Test
+    void podReachesItselfAndNodesThroughAService() throws Exception {
+        create(service("self", "10.96.1.2"), ready(client.ipv4(), "node1"));
+        create(service("host", "10.96.1.3"), ready(node3.ipv4(), "node3"));
+        create(service("api", "10.96.1.4"), ready(outside.ipv4(), null));
+
+        assertEquals(new Reply(client, "10.244.1.1"), client.tcp("10.96.1.2", 80));
+        assertEquals(new Reply(node3, client.ipv4()), client.tcp("10.96.1.3", 80));
+        assertEquals(new Reply(node3, far.ipv4()), far.tcp("10.96.1.3", 80));
+        assertEquals("node3", node1.tcp("10.96.1.3", 80).server());
+        assertEquals("node3", node3.tcp("10.96.1.3", 80).server());
+        assertEquals(new Reply(outside, node1.ipv4()), client.tcp("10.96.1.4", 80));
+    }
+
+    @Test
+    void serviceWithoutEndpointsRejectsAtOnce() throws Exception {
+        create(loadBalancer("empty", "10.96.1.5", 30005, "203.0.113.5"));
+        create(service("empty6", "fd96::15"));
+
+        assertRefused(client, "10.96.1.5", 80);
+        assertRefused(client, "10.96.1.5", 81);
+        assertRefused(client, "fd96::15", 80);
+        assertRefused(node1, "10.96.1.5", 80);
+        assertRefused(client, "203.0.113.5", 80);
+        assertRefused(outside, node1.ipv4(), 30005);
+        assertThrows(
+                PortUnreachableException.class,
+                () -> exchange(client.udpFlow("10.96.1.5", 80), LONG));
+    }
+
+    @Test
+    void clusterDnsAddressIsNeverRejected() throws Exception {
+        node1.namespace().ip("address add 10.96.0.10/32 dev lo");
+        node1.serveUdp(new InetSocketAddress(InetAddress.ofLiteral("10.96.0.10"), 80));
+        assertEquals(
+                new Reply(node1, client.ipv4()), exchange(client.udpFlow("10.96.0.10", 80), LONG));
+
+        create(service("placeholder", "10.96.0.10"));
+
+        assertEquals(
+                new Reply(node1, client.ipv4()), exchange(client.udpFlow("10.96.0.10", 80), LONG));
+        assertEquals(new Reply(node1, client.ipv4()), client.tcp("10.96.0.10", TestHost.PORT));
+    }
+
+    @Test
+    void externalFrontendsReachAnEndpointOnAnotherNode() throws Exception {
+        Service service = loadBalancer("public", "10.96.1.6", 30006, "203.0.113.6");
+        service.getSpec().setExternalIPs(List.of("198.51.100.6"));
+        create(service, ready(far.ipv4(), "node3"));
+        cluster.routeToNode("203.0.113.6", node1);
+        cluster.routeToNode("198.51.100.6", node1);
+
+        var masqueraded = new Reply(far, "10.244.1.1");
+        for (TestHost from : List.of(outside, client)) {
+            assertEquals(masqueraded, from.tcp(node1.ipv4(), 30006));
+            assertEquals(masqueraded, from.tcp("203.0.113.6", 80));
+            assertEquals(masqueraded, from.tcp("198.51.100.6", 80));
+            assertEquals(masqueraded, exchange(from.udpFlow(node1.ipv4(), 30006), LONG));
+            assertEquals("far", from.tcp(node3.ipv4(), 30006).server());
+        }
+        assertEquals(masqueraded, node1.tcp(node1.ipv4(), 30006));
+        assertRefused(node1, "127.0.0.1", 30006);
+    }
+
+    @Test
+    void externalPolicyLocalKeepsTheClientsAddress() throws Exception {
+        Service service = loadBalancer("local", "10.96.1.7", 30007, "203.0.113.7");
+        service.getSpec().setExternalTrafficPolicy("Local");
+        create(service, ready(far.ipv4(), "node3"));
+
+        assertEquals(new Reply(far, outside.ipv4()), outside.tcp(node3.ipv4(), 30007));
+        assertDropped(outside, node1.ipv4(), 30007);
+        assertEquals(new Reply(far, client.ipv4()), client.tcp("203.0.113.7", 80));
+        assertEquals("far", node1.tcp(node1.ipv4(), 30007).server());
+    }
+
+    @Test
+    void internalPolicyLocalStaysOnTheNode() throws Exception {
+        Service service = service("daemon", "10.96.1.8");
+        service.getSpec().setInternalTrafficPolicy("Local");
+        create(service, ready(near.ipv4(), "node1"));
+
+        assertEquals(new Reply(near, client.ipv4()), client.tcp("10.96.1.8", 80));
+        assertDropped(far, "10.96.1.8", 80);
+    }
+
+    @Test
+    void sourceRangesRestrictTheIngressAddressOnly() throws Exception {
+        Service service = loadBalancer("restricted", "10.96.1.9", 30009, "203.0.113.9");
+        service.getSpec().setLoadBalancerSourceRanges(List.of(" 192.168.3.0/24", "192.168.3.9/32"));
+        create(service, ready(near.ipv4(), "node1"));
+        cluster.routeToNode("203.0.113.9", node1);
+
+        assertEquals("near", outside.tcp("203.0.113.9", 80).server());
+        assertDropped(client, "203.0.113.9", 80);
+        assertEquals("near", client.tcp(node1.ipv4(), 30009).server());
+    }
+
+    @Test
+    void terminatingEndpointKeepsItsConnectionsAndIsTheLastResort() throws Exception {
+        create(service("rolling", "10.96.1.10"), ready(near.ipv4(), "node1"));
+        try (Socket open = client.connect("10.96.1.10", 80, LONG)) {
+            setEndpoints("rolling", terminating(near.ipv4(), "node1"), ready(far.ipv4(), "node3"));
+            assertEquals(Set.of("far"), servers(client, "10.96.1.10"));
+
+            setEndpoints("rolling", terminating(near.ipv4(), "node1"));
+            assertEquals(Set.of("near"), servers(client, "10.96.1.10"));
+
+            setEndpoints("rolling");
+            assertRefused(client, "10.96.1.10", 80);
+            assertEquals("near", exchange(open, "").server());
+        }
+    }
+
+    @Test
+    void udpFlowsMoveToTheNewEndpoint() throws Exception {
+        // This flow begins before the Service exists, and gets a conntrack entry without NAT.
+        DatagramSocket toClusterIp = client.udpFlow("10.96.1.11", 80);
+        assertThrows(IOException.class, () -> exchange(toClusterIp, SHORT));
+        create(
+                loadBalancer("syslog", "10.96.1.11", 30011, "203.0.113.11"),
+                ready(near.ipv4(), "node1"));
+        DatagramSocket toNodePort = outside.udpFlow(node1.ipv4(), 30011);
+        for (DatagramSocket flow : List.of(toClusterIp, toNodePort)) {
+            eventually().until(() -> exchange(flow, SHORT).server().equals("near"));
+        }
+
+        setEndpoints("syslog", ready(far.ipv4(), "node3"));
+
+        for (DatagramSocket flow : List.of(toClusterIp, toNodePort)) {
+            eventually().until(() -> exchange(flow, SHORT).server().equals("far"));
+        }
+    }
+
+    @Test
+    void affinitySurvivesARestartAndEndsWithTheEndpoint() throws Exception {
+        create(sticky("sticky", "10.96.1.12", 3600), ready(far.ipv4(), "node3"));
+        assertEquals("far", client.tcp("10.96.1.12", 80).server());
+        setEndpoints("sticky", ready(near.ipv4(), "node1"), ready(far.ipv4(), "node3"));
+        assertEquals(Set.of("far"), servers(client, "10.96.1.12"));
+
+        proxies.getFirst().proxy().close();
+        proxies.set(0, open(node1, NEVER));
+        awaitProgrammed();
+        assertTrue(table(node1).contains("{ " + client.ipv4() + " "), "the client is remembered");
+        assertEquals(Set.of("far"), servers(client, "10.96.1.12"));
+
+        setEndpoints("sticky", ready(near.ipv4(), "node1"));
+        assertEquals(Set.of("near"), servers(client, "10.96.1.12"));
+    }
+
+    @Test
+    void affinityExpires() throws Exception {
+        create(sticky("brief", "10.96.1.13", 1), ready(far.ipv4(), "node3"));
+        assertEquals("far", near.tcp("10.96.1.13", 80).server());
+
+        setEndpoints("brief", ready(client.ipv4(), "node1"), ready(far.ipv4(), "node3"));
+
+        // Every connection renews the affinity, so the client has to pause for longer than that.
+        eventually()
+                .pollInterval(Duration.ofMillis(1100))
+                .until(() -> near.tcp("10.96.1.13", 80).server().equals("client"));
+    }
+
+    @Test
+    void restartLosesNoConnectionAndWaitsForTheApi() throws Exception {
+        create(service("steady", "10.96.1.14"), ready(far.ipv4(), "node3"));
+        create(sticky("obsolete", "10.96.1.15", 60), ready("10.244.3.215", "node3"));
+        var stop = new AtomicBoolean();
+        var load =
+                new FutureTask<>(
+                        () -> {
+                            while (!stop.get()) {
+                                assertEquals("far", client.tcp("10.96.1.14", 80).server());
+                            }
+                            return true;
+                        });
+        Thread.ofPlatform().name("load").start(load);
+        try {
+            proxies.getFirst().proxy().close();
+            api.resource(Service.class)
+                    .delete(api.resource(Service.class).require("default", "obsolete"));
+            var rejections = new AtomicInteger();
+            cluster.api()
+                    .intercept(
+                            call -> {
+                                if (call.pathAndQuery().contains("endpointslices")) {
+                                    rejections.incrementAndGet();
+                                    throw new IllegalStateException("the API server is away");
+                                }
+                            });
+            proxies.set(0, open(node1, NEVER));
+            eventually()
+                    .until(
+                            () ->
+                                    rejections.get() >= 1
+                                            && proxies.getFirst()
+                                                            .context()
+                                                            .informers()
+                                                            .unsynced()
+                                                            .size()
+                                                    == 1);
+            assertTrue(table(node1).contains("10.96.1.15"));
+
+            cluster.api().clearInterceptors();
+            awaitProgrammed();
+        } finally {
+            cluster.api().clearInterceptors();
+            stop.set(true);
+        }
+        assertTrue(load.get());
+        for (TestHost node : List.of(node1, node3)) {
+            assertFalse(table(node).contains("10.96.1.15"));
+            assertFalse(table(node).contains("10.244.3.215"));
+        }
+    }
+
+    @Test
+    void flushedOrRedefinedTableIsRepaired() throws Exception {
+        create(service("repaired", "10.96.1.16"), ready(near.ipv4(), "node1"));
+        var nftables = new Nftables(node1.namespace().commands());
+        proxies.getFirst().proxy().close();
+        nftables.apply(
+                "delete table %1$s\nadd table %1$s\nadd chain %1$s output\n"
+                        .formatted(BaseRules.TABLE));
+        proxies.set(0, open(node1, Duration.ofMillis(100)));
+        var fullSyncs = proxies.getFirst().context().metrics().timer(FULL_SYNCS);
+
+        eventually().until(() -> fullSyncs.getCount() == 1);
+        var failures = proxies.getFirst().context().metrics().counter(FAILURES);
+        assertEquals(1, failures.getCount());
+        failures.dec();
+        assertEquals("near", client.tcp("10.96.1.16", 80).server());
+        for (String damage : List.of("flush table ", "delete table ")) {
+            long before = fullSyncs.getCount();
+            nftables.apply(damage + BaseRules.TABLE + "\n");
+            eventually().until(() -> fullSyncs.getCount() == before + 1);
+            assertEquals("near", client.tcp("10.96.1.16", 80).server());
+        }
+        noTransactionFailed();
+        proxies.getFirst().proxy().close();
+        proxies.set(0, open(node1, NEVER));
+    }
+
+    @Test
+    void badServiceDoesNotAffectOthers() throws Exception {
+        create(service("good", "10.96.1.17"), ready(near.ipv4(), "node1"));
+        Service bad = sticky("bad", "10.96.1.18", -5);
+        bad.getSpec()
+                .setExternalIPs(List.of("10.96.1.17", "1.2.3.4 }; flush ruleset", "fe80::1%eth0"));
+        bad.getSpec().getPorts().getLast().setName("\"; flush ruleset");
+        bad.getSpec().getPorts().getLast().setProtocol("SCTP");
+        create(
+                bad,
+                ready(far.ipv4(), "node3"),
+                ready("example.com", "node3"),
+                ready(far.ipv4(), "node3"));
+
+        assertEquals(Set.of("near"), servers(client, "10.96.1.17"));
+        assertEquals(Set.of("far"), servers(client, "10.96.1.18"));
+    }
+
+    private static Running open(TestHost node, Duration checkInterval) {
+        NodeContext context = cluster.context(node);
+        return new Running(
+                ServiceProxy.open(
+                        context,
+                        node.namespace().commands(),
+                        InetAddress.getLoopbackAddress(),
+                        checkInterval),
+                context);
+    }
+
+    private static Service sticky(String name, String clusterIp, int seconds) {
+        Service service = service(name, clusterIp);
+        service.getSpec().setSessionAffinity("ClientIP");
+        service.getSpec()
+                .setSessionAffinityConfig(new SessionAffinityConfig(new ClientIPConfig(seconds)));
+        return service;
+    }
+
+    private static void create(Service service, Endpoint... endpoints) throws Exception {
+        cluster.api().add(service);
+        cluster.api().add(slice(service.getMetadata().getName(), "IPv4", endpoints));
+        awaitProgrammed();
+    }
+
+    private static void setEndpoints(String service, Endpoint... endpoints) throws Exception {
+        EndpointSlice slice = api.resource(EndpointSlice.class).require("default", service + "-4");
+        slice.setEndpoints(List.of(endpoints));
+        api.resource(EndpointSlice.class).update(slice);
+        awaitProgrammed();
+    }
+
+    /**
+     * Waits until all earlier changes are in both kernels. Watches deliver in order, so that is the
+     * case once a later Service and its endpoint are there. A sync that was already under way may
+     * have taken these and missed the earlier changes, hence the second round.
+     */
+    private static void awaitProgrammed() {
+        for (int round = 0; round < 2; round++) {
+            String name = "marker" + ++markers;
+            String endpoint = "10.250." + markers / 250 + "." + markers % 250;
+            cluster.api()
+                    .add(service(name, "10.96." + (200 + markers / 250) + "." + markers % 250));
+            cluster.api().add(slice(name, "IPv4", ready(endpoint, "elsewhere")));
+            for (TestHost node : List.of(node1, node3)) {
+                eventually().until(() -> table(node).contains(endpoint + " . 8080"));
+            }
+        }
+    }
+
+    private static String table(TestHost node) throws InterruptedException {
+        return node.namespace().run("nft", "list", "ruleset");
+    }
+
+    /** The servers that 40 connections reach. One of two is missed once in 5e11 runs. */
+    private static Set<String> servers(TestHost from, String address) throws Exception {
+        var servers = new TreeSet<String>();
+        for (int i = 0; i < 40; i++) {
+            servers.add(from.tcp(address, 80).server());
+        }
+        return servers;
+    }
+
+    private static void assertRefused(TestHost from, String address, int port) {
+        assertThrows(ConnectException.class, () -> from.tcp(address, port));
+    }
+
+    private static void assertDropped(TestHost from, String address, int port) {
+        assertThrows(SocketTimeoutException.class, () -> from.tcp(address, port, SHORT));
+    }
+}

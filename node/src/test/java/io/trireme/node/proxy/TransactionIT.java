@@ -1,0 +1,46 @@
+package io.trireme.node.proxy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.trireme.node.linux.NetworkNamespace;
+import io.trireme.node.linux.Nftables;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Random;
+import java.util.regex.Pattern;
+
+final class TransactionIT {
+    private static final LocalNode NODE = new LocalNode("here", "", List.of());
+
+    @Test
+    void kernelAcceptsRandomChangesAndEndsUpAsAfterARewrite() throws Exception {
+        try (var namespace = NetworkNamespace.open()) {
+            var nftables = new Nftables(namespace.commands());
+            var random = new Random(1);
+            var ruleset = new Ruleset(NODE);
+            nftables.apply(Transaction.full(ruleset.objects(), nftables.list(BaseRules.TABLE)));
+
+            for (int step = 0; step < 40; step++) {
+                Ruleset.Change change = ruleset.update(TestService.randomPlans(random, NODE));
+                nftables.apply(Transaction.incremental(change.added(), change.deleted()));
+            }
+
+            List<String> incremental = contents(namespace);
+            nftables.apply(Transaction.full(ruleset.objects(), nftables.list(BaseRules.TABLE)));
+            assertEquals(incremental, contents(namespace));
+            nftables.apply(Transaction.replace(ruleset.objects()));
+            assertEquals(incremental, contents(namespace));
+        }
+    }
+
+    /** The rules and elements, sorted, because the listing's order depends on their history. */
+    private static List<String> contents(NetworkNamespace namespace) throws InterruptedException {
+        return Pattern.compile("[\n,{}]")
+                .splitAsStream(namespace.run("nft", "list", "ruleset"))
+                .map(String::strip)
+                .sorted()
+                .toList();
+    }
+}
