@@ -2,6 +2,8 @@ package io.trireme.node.kubelet.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.re2j.Pattern;
+
 import io.fabric8.kubernetes.api.model.Secret;
 import io.trireme.client.json.MalformedObjectException;
 import io.trireme.client.json.ObjectCodec;
@@ -60,10 +62,9 @@ final class PullSecrets {
         // RE2 takes linear time, whatever the user's wildcards are.
         String glob =
                 Stream.of(host.split("\\*", -1))
-                        .map(com.google.re2j.Pattern::quote)
+                        .map(Pattern::quote)
                         .collect(Collectors.joining("[^.:]*"));
-        return com.google.re2j.Pattern.matches(glob, image.registry())
-                && image.repository().startsWith(path);
+        return Pattern.matches(glob, image.registry()) && image.repository().startsWith(path);
     }
 
     private static Cri.AuthConfig credential(JsonNode entry) {

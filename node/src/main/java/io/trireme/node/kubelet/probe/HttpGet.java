@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.HTTPGetAction;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -28,6 +29,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.util.concurrent.Future;
 import io.trireme.node.kubelet.task.Deadline;
 
 import java.io.EOFException;
@@ -184,7 +186,7 @@ final class HttpGet {
                 .trustManager(InsecureTrustManagerFactory.INSTANCE)
                 .endpointIdentificationAlgorithm(null)
                 .build()
-                .newHandler(io.netty.buffer.ByteBufAllocator.DEFAULT);
+                .newHandler(ByteBufAllocator.DEFAULT);
     }
 
     /** A network error in the words that operators know from Kubernetes' Events. */
@@ -207,7 +209,7 @@ final class HttpGet {
             this.request = request;
         }
 
-        void failIfUnsuccessful(io.netty.util.concurrent.Future<?> step) {
+        void failIfUnsuccessful(Future<?> step) {
             if (!step.isSuccess()) {
                 response.completeExceptionally(step.cause());
             }

@@ -1,0 +1,55 @@
+package io.trireme.node.kubelet.cgroup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.node.kubelet.pod.ResourceLimits;
+import io.trireme.node.kubelet.pod.Scene;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The files that are written, in an ordinary directory. The kernel's view is tested on nodes. */
+class PodCgroupsTest {
+    @TempDir Path mount;
+
+    private final Pod pod =
+            Scene.pod(
+                    """
+                    {'overhead':{'memory':'1Mi'},'containers':[
+                      {'resources':{'requests':{'cpu':'500m'},'limits':{'cpu':'1','memory':'10Mi'}}},
+                      {'resources':{'requests':{'cpu':'500m'},'limits':{'memory':'20Mi'}}}]}""");
+
+    private String read(String file) throws IOException {
+        return Files.readString(mount.resolve(file));
+    }
+
+    @Test
+    void version1LimitsOnlyWhatEveryContainerLimits() throws IOException {
+        var cgroups = new PodCgroups(mount, 4000, () -> false);
+        cgroups.apply(pod, ResourceLimits.ofPod(pod));
+        assertEquals("/kubepods/burstable/podu1", cgroups.parentOf(pod));
+        assertEquals("4096", read("cpu/kubepods/cpu.shares"));
+        assertEquals("1024", read("cpu/kubepods/burstable/cpu.shares"));
+        assertEquals("2", read("cpu/kubepods/besteffort/cpu.shares"));
+        assertEquals("-1", read("cpu/kubepods/burstable/podu1/cpu.cfs_quota_us"));
+        assertEquals("32505856", read("memory/kubepods/burstable/podu1/memory.limit_in_bytes"));
+    }
+
+    @Test
+    void version2WithSystemdUsesSlicesAndWeights() throws IOException {
+        Files.createFile(mount.resolve("cgroup.controllers"));
+        var cgroups = new PodCgroups(mount, 4000, () -> true);
+        cgroups.apply(pod, ResourceLimits.ofPod(pod));
+        String slice = "kubepods.slice/kubepods-burstable.slice/kubepods-burstable-podu1.slice";
+        assertEquals("/" + slice, cgroups.parentOf(pod));
+        assertEquals("+cpu +memory", read("kubepods.slice/cgroup.subtree_control"));
+        assertEquals("39", read(slice + "/cpu.weight"));
+        assertEquals("max 100000", read(slice + "/cpu.max"));
+        assertEquals("32505856", read(slice + "/memory.max"));
+    }
+}

@@ -1,0 +1,96 @@
+package io.trireme.node.kubelet.pod;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.trireme.api.pod.Amounts;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+class AdmissionPlanTest {
+    private static final Node NODE =
+            new NodeBuilder()
+                    .withNewMetadata()
+                    .withName("n1")
+                    .addToLabels("zone", "a")
+                    .endMetadata()
+                    .withNewSpec()
+                    .endSpec()
+                    .build();
+    private static final Amounts ALLOCATABLE =
+            Amounts.of(Map.of("cpu", new Quantity("2"), "pods", new Quantity("10")));
+    private static final Pod NEIGHBOUR =
+            Scene.pod(
+                    "{'containers':[{'name':'a','resources':{'requests':{'cpu':'1500m'}},'ports':[{'containerPort':80,'hostPort':8080,'hostIP':'192.0.2.1'}]}]}");
+    private final AdmissionPlan plan = new AdmissionPlan(NODE, ALLOCATABLE, List.of(NEIGHBOUR));
+
+    private static Pod requesting(String cpu) {
+        return Scene.pod(
+                "{'containers':[{'name':'a','resources':{'requests':{'cpu':'" + cpu + "'}}}]}");
+    }
+
+    @Test
+    void podThatDoesNotFitIsRejectedInKubernetesWords() {
+        assertEquals(Optional.empty(), plan.findRejection(requesting("500m")));
+        assertEquals(
+                Optional.of(
+                        new Problem(
+                                "OutOfcpu",
+                                "Pod was rejected: Node didn't have enough resource: cpu, requested: 501, used: 1500, capacity: 2000")),
+                plan.findRejection(requesting("501m")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+            NodeAffinity      | {'nodeSelector':{'zone':'b'}}
+            PodOSNotSupported | {'os':{'name':'windows'}}
+            SysctlForbidden   | {'securityContext':{'sysctls':[{'name':'kernel.msgmax'}]}}
+            SysctlForbidden   | {'hostNetwork':true,'securityContext':{'sysctls':[{'name':'net/ipv4/tcp_syncookies'}]}}
+            admitted          | {'securityContext':{'sysctls':[{'name':'net/ipv4/tcp_syncookies'}]}}
+            NodePorts         | {'containers':[{'ports':[{'containerPort':1,'hostPort':8080}]}]}
+            admitted          | {'containers':[{'ports':[{'containerPort':1,'hostPort':8080,'protocol':'UDP'}]}]}
+            admitted          | {'containers':[{'ports':[{'containerPort':1,'hostPort':8080,'hostIP':'192.0.2.2'}]}]}
+            """)
+    void predicates(String reason, String spec) {
+        assertEquals(
+                reason,
+                plan.findRejection(Scene.pod(spec)).map(Problem::reason).orElse("admitted"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"400m,fits", "1,Deferred", "3,Infeasible"})
+    void resizeThatDoesNotFitIsDeferredOrInfeasible(String cpu, String reason) {
+        assertEquals(
+                reason,
+                plan.findResizeObstacle(requesting(cpu)).map(Problem::reason).orElse("fits"));
+    }
+
+    @Test
+    void fieldsThatCannotBeHonouredAreNamed() {
+        Pod pod =
+                Scene.pod(
+                        """
+                        {'hostUsers':false,'volumes':[{'name':'v','image':{'reference':'i'}}],
+                         'containers':[{'name':'a','resources':{'limits':{'ephemeral-storage':'1Gi'}}}]}""");
+        assertEquals(List.of("spec.hostUsers: false"), UnsupportedFields.blocking(pod, true));
+        assertEquals(
+                "spec.volumes{v}.image (needs containerd 2.1)",
+                UnsupportedFields.blocking(pod, false).getLast());
+        assertEquals(
+                List.of("spec.containers{a}.resources.limits.ephemeral-storage"),
+                UnsupportedFields.ignored(pod));
+    }
+}

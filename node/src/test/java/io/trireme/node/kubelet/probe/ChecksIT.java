@@ -1,0 +1,186 @@
+package io.trireme.node.kubelet.probe;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpServer;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.trireme.node.cri.GrpcContainerRuntime;
+import io.trireme.node.kubelet.pod.Scene;
+import io.trireme.node.kubelet.probe.v1.GrpcHealth;
+import io.trireme.node.kubelet.probe.v1.HealthGrpc;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/** Network probes against servers on loopback. */
+class ChecksIT {
+    private final EventLoopGroup eventLoops =
+            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final GrpcContainerRuntime noRuntime =
+            GrpcContainerRuntime.open(Path.of("/nonexistent/cri.sock"), eventLoops);
+    private final Checks checks = new Checks(noRuntime, eventLoops);
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private HttpServer server;
+
+    @BeforeEach
+    void serve() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext(
+                "/",
+                exchange -> {
+                    String path = exchange.getRequestURI().getPath();
+                    requests.add(
+                            exchange.getRequestHeaders().getFirst("Host")
+                                    + exchange.getRequestURI());
+                    if (path.equals("/silent")) {
+                        return;
+                    }
+                    var targets =
+                            Map.of(
+                                    "/local",
+                                    "/500",
+                                    "/foreign",
+                                    "http://127.0.0.2:1/",
+                                    "/loop",
+                                    "/loop");
+                    if (targets.containsKey(path)) {
+                        exchange.getResponseHeaders().add("Location", targets.get(path));
+                    }
+                    exchange.sendResponseHeaders(
+                            targets.containsKey(path) ? 302 : path.equals("/500") ? 500 : 200, -1);
+                    exchange.close();
+                });
+        server.start();
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        server.stop(0);
+        noRuntime.close();
+        eventLoops.shutdownGracefully(0, 5, TimeUnit.SECONDS).sync();
+    }
+
+    private String probe(String handler, int timeoutSeconds) throws InterruptedException {
+        Container container =
+                Scene.pod(
+                                "{'containers':[{'ports':[{'name':'web','containerPort':%d}],'livenessProbe':{'timeoutSeconds':%d,%s}}]}"
+                                        .formatted(
+                                                server.getAddress().getPort(),
+                                                timeoutSeconds,
+                                                handler))
+                        .getSpec()
+                        .getContainers()
+                        .getFirst();
+        CheckResult result =
+                checks.probe(
+                        container.getLivenessProbe(),
+                        new CheckTarget(container, "id", "127.0.0.1"));
+        return (result.outcome() + " " + result.message())
+                .strip()
+                .replace(":" + server.getAddress().getPort(), ":PORT");
+    }
+
+    private String get(String path) throws InterruptedException {
+        return probe("'httpGet':{'port':'web','path':'" + path + "'}", 30);
+    }
+
+    @Test
+    void httpProbeSendsItsHostHeaderAndEscapesItsPath() throws InterruptedException {
+        assertEquals(
+                "SUCCESS",
+                probe(
+                        "'httpGet':{'port':'web','path':'a b\\r\\n?x=1','httpHeaders':[{'name':'host','value':'shop'}]}",
+                        30));
+        assertEquals(List.of("shop/a%20b%0D%0A?x=1"), requests);
+    }
+
+    @Test
+    void lineBreakInAHeaderSendsNothing() throws InterruptedException {
+        assertTrue(
+                probe(
+                                "'httpGet':{'port':'web','httpHeaders':[{'name':'a','value':'1\\r\\nb: 2'}]}",
+                                30)
+                        .startsWith("UNKNOWN"));
+        assertEquals(List.of(), requests);
+    }
+
+    @Test
+    void redirectsAreFollowedOnlyOnTheSameHost() throws InterruptedException {
+        assertEquals("FAILURE HTTP probe failed with statuscode: 500", get("/local"));
+        assertEquals("SUCCESS", get("/foreign"));
+        assertEquals(
+                "FAILURE Get \"http://127.0.0.1:PORT/loop\": stopped after 10 redirects",
+                get("/loop"));
+    }
+
+    @Test
+    void silentServerFailsAtTheTimeout() throws InterruptedException {
+        assertTrue(
+                probe("'httpGet':{'port':'web','path':'/silent'}", 1)
+                        .contains("deadline exceeded"));
+    }
+
+    @Test
+    void tcpProbeFollowsTheListener() throws InterruptedException {
+        assertEquals("SUCCESS", probe("'tcpSocket':{'port':'web'}", 30));
+        server.stop(0);
+        assertEquals(
+                "FAILURE dial tcp 127.0.0.1:PORT: connect: connection refused",
+                probe("'tcpSocket':{'port':'web'}", 30));
+    }
+
+    @Test
+    void grpcProbeReportsTheServingStatus() throws IOException, InterruptedException {
+        var health =
+                new HealthGrpc.HealthImplBase() {
+                    @Override
+                    public void check(
+                            GrpcHealth.HealthCheckRequest request,
+                            StreamObserver<GrpcHealth.HealthCheckResponse> response) {
+                        response.onNext(
+                                GrpcHealth.HealthCheckResponse.newBuilder()
+                                        .setStatusValue(request.getService().isEmpty() ? 1 : 2)
+                                        .build());
+                        response.onCompleted();
+                    }
+                };
+        var grpc =
+                NettyServerBuilder.forAddress(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                        .addService(health)
+                        .build()
+                        .start();
+        try {
+            assertEquals("SUCCESS", probe("'grpc':{'port':" + grpc.getPort() + "}", 30));
+            assertEquals(
+                    "FAILURE service unhealthy (responded with \"NOT_SERVING\")",
+                    probe("'grpc':{'service':'db','port':" + grpc.getPort() + "}", 30));
+        } finally {
+            grpc.shutdownNow();
+        }
+    }
+
+    @Test
+    void execProbeWithoutARuntimeCountsForNothing() throws InterruptedException {
+        assertTrue(
+                probe("'exec':{'command':['true']}", 1)
+                        .startsWith("UNKNOWN rpc error: code = Unavailable"));
+    }
+}
