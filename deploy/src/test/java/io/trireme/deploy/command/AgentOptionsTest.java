@@ -1,0 +1,61 @@
+package io.trireme.deploy.command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.fabric8.kubernetes.api.model.Taint;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.node.agent.AgentConfig;
+
+import org.junit.jupiter.api.Test;
+
+import picocli.CommandLine;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+final class AgentOptionsTest {
+    private static AgentConfig parse(String... options) throws IOException {
+        var common =
+                Stream.of(
+                        "--server=https://127.0.0.1/,https://[::1]:6443",
+                        "--data-dir=data",
+                        "--node-name=n",
+                        "--node-ip=127.0.0.2");
+        String[] arguments = Stream.concat(common, Stream.of(options)).toArray(String[]::new);
+        return CommandLine.populateCommand(new AgentOptions(), arguments).config();
+    }
+
+    @Test
+    void listsAreSplitAtCommas() throws IOException {
+        var config =
+                parse(
+                        "--node-labels=a=1,example.org/b=",
+                        "--register-with-taints=gpu=yes:NoSchedule,spot:NoExecute",
+                        "--disable=proxy,dns");
+        assertEquals(
+                List.of(URI.create("https://127.0.0.1:443"), URI.create("https://[::1]:6443")),
+                config.join().servers());
+        assertEquals(Map.of("a", "1", "example.org/b", ""), config.kubelet().nodeLabels());
+        assertEquals(
+                List.of(
+                        new Taint("NoSchedule", "gpu", null, "yes"),
+                        new Taint("NoExecute", "spot", null, null)),
+                config.kubelet().taints());
+        assertEquals(Set.of(AgentConfig.Part.PROXY, AgentConfig.Part.DNS), config.disabled());
+    }
+
+    @Test
+    void anyEnabledPartNeedsRoot() throws IOException {
+        var config = parse("--disable=kubelet,network,dns");
+        AgentCommand.requireRoot(config, 0);
+        var failure =
+                assertThrows(ConfigException.class, () -> AgentCommand.requireRoot(config, 1000));
+        assertTrue(failure.getMessage().startsWith("the agent needs root"));
+    }
+}
