@@ -17,6 +17,9 @@ import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.logs.LogRotator;
 import io.trireme.node.kubelet.server.KubeletServer;
 import io.trireme.node.kubelet.server.KubeletServerConfig;
+import io.trireme.node.network.PodNetwork;
+import io.trireme.node.network.PodNetworkConfig;
+import io.trireme.node.proxy.ServiceProxy;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,6 +113,17 @@ public final class Agent implements AutoCloseable {
 
     private void startParts() throws IOException, InterruptedException {
         InetAddress clusterDns = clusterDns();
+        if (config.runs(AgentConfig.Part.NETWORK)) {
+            add(
+                    PodNetwork.open(
+                            new PodNetworkConfig(
+                                    config.cniConfigDirectory(),
+                                    config.dataDirectory().resolve("ipam")),
+                            node));
+        }
+        if (config.runs(AgentConfig.Part.PROXY)) {
+            add(ServiceProxy.open(node));
+        }
         if (config.runs(AgentConfig.Part.KUBELET)) {
             startKubelet(clusterDns);
         }
