@@ -60,6 +60,12 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The heap of {{ $labels.instance }} is nearly full. All servers hold the same objects: raise TRIREME_HEAP_MAX on all."
+      - alert: TriremeObjectMemoryNearlyFull
+        expr: trireme_object_memory_bytes / trireme_object_memory_limit_bytes > 0.8
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Objects take {{ $value | humanizePercentage }} of their memory on {{ $labels.instance }}; at 100% creates get 507. Delete objects, or raise TRIREME_HEAP_MAX on all servers."
       - alert: TriremeCertificateEnds
         expr: trireme_certificate_expiration_timestamp_seconds - time() < 21 * 86400
         labels: {severity: ticket}

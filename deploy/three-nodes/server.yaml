@@ -77,8 +77,7 @@ etcd-bind: 127.0.0.1:2379
 # quarters are reached, old history is given up; when all is, creates and updates are refused (507; for
 # etcd's clients the NOSPACE alarm) until there is space again. Reads and deletes always go on. The disk
 # needs about three times as much: state, snapshot and log. 16MiB to 1048576GiB, or bytes.
-# Each server also holds all objects in its heap, without their history: TRIREME_HEAP_MAX (1g), in the unit, should
-# be three times what they take as JSON.
+# The heap limits the number of objects as well: docs/limits.md says how to size it.
 # quota-backend-bytes: 2GiB
 
 # How much history stays for watches and lists that resume: periodic, by age, or revision, by number (then

@@ -12,9 +12,9 @@ import java.lang.management.MemoryType;
 import javax.management.NotificationEmitter;
 
 /**
- * Warns an operator before the heap is too small. Every server holds all objects in its heap, so
- * that all would reach its end at about the same time. What counts is what a collection leaves; the
- * store's quota says nothing of it, since history lies on disk only.
+ * Warns an operator before the heap is too small. Every server caches the same objects, so that all
+ * would reach its end at about the same time. What counts is what a collection leaves; the store's
+ * quota says nothing of it, since history lies on disk only.
  */
 public final class HeapWatch {
     private static final Logger log = LoggerFactory.getLogger(HeapWatch.class);
