@@ -1,0 +1,199 @@
+package io.trireme.node.dns;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.channel.EventLoop;
+import io.trireme.client.retry.Backoff;
+import io.trireme.node.NodeContext;
+import io.trireme.node.linux.Commands;
+import io.trireme.node.linux.IpFamily;
+import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.linux.Nftables;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * This node's DNS server. It starts to answer once it knows all Services. Closing it leaves its
+ * address and its nftables table in place, so that other nodes answer until it is back.
+ */
+public final class ClusterDns implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ClusterDns.class);
+    private static final int PORT = 53;
+    private static final Duration UPSTREAM_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration PAUSE_MIN = Duration.ofMillis(250);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
+
+    /** A part of the periodic sync. It is tried again in the next one if it fails. */
+    private interface Step {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private final ClusterDnsConfig config;
+    private final InetAddress nodeAddress;
+    private final Commands commands = new Commands();
+    private final EventLoop loop;
+    private final ServiceDirectory directory;
+    private final Forwarder forwarder;
+    private final Responder responder;
+    private final Peers peers;
+    private final Semaphore nodesChanged = new Semaphore(0);
+    private final Thread thread = Thread.ofVirtual().name("cluster-dns").unstarted(this::run);
+
+    // The thread owns the fields below.
+    private final Map<Integer, DnsListener> listeners = new HashMap<>();
+    private final Map<String, String> failures = new HashMap<>();
+    private boolean addressAdded;
+    private Optional<String> resolvConf = Optional.empty();
+    private Optional<List<InetAddress>> appliedPeers = Optional.empty();
+
+    private ClusterDns(ClusterDnsConfig config, NodeContext context) {
+        this.config = config;
+        this.nodeAddress = context.nodeAddress();
+        this.loop = context.eventLoops().next();
+        var metrics = new DnsMetrics(context.metrics());
+        this.directory = new ServiceDirectory(context.informers());
+        this.forwarder = new Forwarder(new DnsClient(loop, UPSTREAM_TIMEOUT), metrics);
+        var zone = new ClusterZone(config, directory, context.random());
+        this.responder = new Responder(new Resolver(zone, forwarder), metrics);
+        this.peers = new Peers(config, context, loop);
+    }
+
+    /** Returns at once. What fails later, such as binding a port, is logged and retried. */
+    public static ClusterDns open(ClusterDnsConfig config, NodeContext context) {
+        var dns = new ClusterDns(config, context);
+        dns.peers.onChange(dns.nodesChanged::release);
+        dns.thread.start();
+        return dns;
+    }
+
+    private void run() {
+        var backoff = new Backoff(PAUSE_MIN, PAUSE_MAX);
+        try {
+            while (true) {
+                sync();
+                // A node that has just changed may need a moment until its DNS server answers.
+                Thread.sleep(PAUSE_MIN);
+                if (nodesChanged.tryAcquire(
+                        backoff.next().minus(PAUSE_MIN).toMillis(), TimeUnit.MILLISECONDS)) {
+                    nodesChanged.drainPermits();
+                    backoff.reset();
+                }
+            }
+        } catch (InterruptedException _) {
+            listeners.values().forEach(DnsListener::close);
+        }
+    }
+
+    private void sync() throws InterruptedException {
+        attempt("add the address", this::addAddress);
+        while (!directory.awaitSynced(PAUSE_MAX)) {
+            log.atWarn().log("cluster DNS is waiting for the list of Services");
+        }
+        attempt("read the upstream servers", this::readUpstreams);
+        attempt("listen for pods", () -> listen(config.address(), PORT, _ -> true));
+        attempt("listen for other nodes", () -> listen(nodeAddress, Peers.PORT, peers::isNode));
+        attempt("set up failover to other nodes", this::applyFailover);
+    }
+
+    /** Logs a failure once for as long as it stays the same. */
+    private void attempt(String name, Step step) throws InterruptedException {
+        try {
+            step.run();
+            failures.remove(name);
+        } catch (IOException | RuntimeException e) {
+            if (!e.toString().equals(failures.put(name, e.toString()))) {
+                log.atError()
+                        .addKeyValue("step", name)
+                        .addKeyValue("error", e.toString())
+                        .log("cluster DNS setup failed, retrying");
+            }
+        }
+    }
+
+    /** With host scope, the kernel never picks the address as the source of other traffic. */
+    private void addAddress() throws InterruptedException {
+        if (!addressAdded) {
+            commands.run(
+                    "ip",
+                    "address",
+                    "replace",
+                    IpPrefix.of(config.address()).toString(),
+                    "dev",
+                    "lo",
+                    "scope",
+                    "host");
+            addressAdded = true;
+        }
+    }
+
+    private void readUpstreams() throws IOException {
+        if (config.upstreamResolvConf().isEmpty()) {
+            return;
+        }
+        String text = new String(Files.readAllBytes(config.upstreamResolvConf().get()), UTF_8);
+        if (!resolvConf.equals(Optional.of(text))) {
+            resolvConf = Optional.of(text);
+            List<InetAddress> servers = ResolvConf.upstreams(text, config.address());
+            forwarder.useUpstreams(
+                    servers.stream().map(server -> new InetSocketAddress(server, PORT)).toList());
+            log.atInfo().addKeyValue("servers", text(servers)).log("upstream DNS servers read");
+        }
+    }
+
+    private void listen(InetAddress address, int port, Predicate<InetAddress> allowed)
+            throws IOException {
+        if (!listeners.containsKey(port)) {
+            listeners.put(
+                    port,
+                    DnsListener.open(
+                            new InetSocketAddress(address, port), loop, responder, allowed));
+            log.atInfo()
+                    .addKeyValue("address", address.getHostAddress())
+                    .addKeyValue("port", port)
+                    .log("cluster DNS listening");
+        }
+    }
+
+    private void applyFailover() throws InterruptedException {
+        boolean sameFamily = IpFamily.of(nodeAddress) == IpFamily.of(config.address());
+        List<InetAddress> answering = sameFamily ? peers.findAnswering() : List.of();
+        // If no node answers now, the last ones that did are still the best guess.
+        if (appliedPeers.isEmpty()
+                || (!answering.isEmpty() && !answering.equals(appliedPeers.get()))) {
+            new Nftables(commands)
+                    .apply(FailoverRules.script(config.address(), nodeAddress, answering));
+            appliedPeers = Optional.of(answering);
+            log.atInfo().addKeyValue("nodes", text(answering)).log("DNS failover nodes set");
+        }
+    }
+
+    private static List<String> text(List<InetAddress> addresses) {
+        return addresses.stream().map(InetAddress::getHostAddress).toList();
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        try {
+            if (!thread.join(PAUSE_MAX)) {
+                log.atWarn().log("cluster DNS did not stop in time");
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

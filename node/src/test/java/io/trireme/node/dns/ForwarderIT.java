@@ -1,0 +1,128 @@
+package io.trireme.node.dns;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.handler.codec.dns.DnsRecord;
+import io.netty.handler.codec.dns.DnsRecordType;
+import io.netty.handler.codec.dns.DnsResponseCode;
+
+import org.junit.jupiter.api.Test;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+
+final class ForwarderIT {
+    private static final Duration PATIENT = Duration.ofSeconds(20);
+
+    private static Answer address(String name, int lastByte) {
+        var data = ResourceRecord.Data.ofBytes(new byte[] {10, 0, 0, (byte) lastByte});
+        return new Answer(
+                DnsResponseCode.NOERROR,
+                0,
+                List.of(new ResourceRecord(name, DnsRecordType.A, DnsRecord.CLASS_IN, 300, data)),
+                List.of(),
+                List.of());
+    }
+
+    @Test
+    void forwardsCachesFollowsAliasesAndFallsBackToTcp() throws Exception {
+        try (var upstream = new LoopbackDns("example.com", PATIENT);
+                var dns = new LoopbackDns("cluster.local", PATIENT)) {
+            upstream.putService("db", "`clusterIP`:`192.0.2.1`");
+            upstream.addHeadless("large", 100);
+            dns.putService("alias", "`type`:`ExternalName`,`externalName`:`db.ns.svc.example.com`");
+            dns.forwarder.useUpstreams(List.of(upstream.address));
+
+            assertEquals(
+                    "NOERROR; A 192.0.2.1; CNAME db.ns.svc.example.com.",
+                    dns.summary("alias.ns.svc.cluster.local A"));
+            assertEquals("NXDOMAIN", dns.summary("none.example.com A"));
+            assertEquals("NOERROR; PTR db.ns.svc.example.com.", dns.summary("-x 192.0.2.1"));
+            assertEquals(100, dns.dig("+short large.ns.svc.example.com A").lines().count());
+            assertEquals("NXDOMAIN", dns.summary("none.cluster.local A"));
+            // The TCP query of dig was answered from the cache.
+            assertEquals(1, dns.count("coredns_cache_hits_total"));
+            assertEquals(4, dns.count("coredns_forward_requests_total"));
+        }
+    }
+
+    @Test
+    void equalQueriesShareOneAndMismatchedResponsesAreIgnored() throws Exception {
+        try (var dns = new LoopbackDns("cluster.local", PATIENT);
+                var upstream = new UdpPeer();
+                var client = new UdpPeer()) {
+            dns.forwarder.useUpstreams(List.of(upstream.address()));
+            client.send(LoopbackDns.query(1, "a.example."), dns.address);
+            client.send(LoopbackDns.query(2, "A.example."), dns.address);
+            var asked = upstream.receive();
+            int id = asked.message().id();
+
+            upstream.send(
+                    LoopbackDns.query(id ^ 1, "a.example.").respond(address("a.example.", 1)),
+                    asked.sender());
+            upstream.send(
+                    LoopbackDns.query(id, "b.example.").respond(address("b.example.", 2)),
+                    asked.sender());
+            upstream.send(new byte[3], asked.sender());
+            upstream.send(asked.message().respond(address("a.example.", 3)), asked.sender());
+
+            for (String name : List.of("a.example.", "A.example.")) {
+                ResourceRecord record = client.receive().message().answer().records().getFirst();
+                assertEquals(name, record.name());
+                assertArrayEquals(new byte[] {10, 0, 0, 3}, record.data().before());
+            }
+            assertEquals(1, dns.count("coredns_forward_requests_total"));
+        }
+    }
+
+    @Test
+    void failingServerIsSkippedFromThenOn() throws Exception {
+        try (var failing = new LoopbackDns("other.com", PATIENT);
+                var working = new LoopbackDns("example.com", PATIENT);
+                var dns = new LoopbackDns("cluster.local", PATIENT)) {
+            dns.forwarder.useUpstreams(List.of(failing.address, working.address));
+
+            assertEquals("NXDOMAIN", dns.summary("a.example.com A"));
+            assertEquals("NXDOMAIN", dns.summary("b.example.com A"));
+
+            assertEquals(1, failing.count("coredns_dns_requests_total"));
+        }
+    }
+
+    @Test
+    void forwardingLoopEndsAtTheTimeout() throws Exception {
+        try (var dns = new LoopbackDns("cluster.local", Duration.ofMillis(100))) {
+            dns.forwarder.useUpstreams(List.of(dns.address));
+
+            assertEquals("SERVFAIL", dns.summary("example.com A"));
+
+            assertTrue(dns.count("coredns_forward_requests_total") <= 4);
+        }
+    }
+
+    @Test
+    void queriesHaveRandomIdsAndPortsAndAreBounded() throws Exception {
+        try (var upstream = new UdpPeer();
+                var client = new UdpPeer();
+                var dns = new LoopbackDns("cluster.local", Duration.ofMinutes(5))) {
+            dns.forwarder.useUpstreams(List.of(upstream.address()));
+            var ids = new HashSet<Integer>();
+            var senders = new HashSet<InetSocketAddress>();
+            for (int i = 0; i < Forwarder.QUERIES_MAX; i++) {
+                client.send(LoopbackDns.query(1, i + ".example."), dns.address);
+                var asked = upstream.receive();
+                ids.add(asked.message().id());
+                senders.add(asked.sender());
+            }
+
+            assertEquals("SERVFAIL", dns.summary("one-more.example A"));
+            assertEquals("NOERROR; TXT \"1.1.0\"", dns.summary("dns-version.cluster.local TXT"));
+            assertEquals(Forwarder.QUERIES_MAX, senders.size());
+            assertTrue(ids.size() > Forwarder.QUERIES_MAX / 2);
+        }
+    }
+}
