@@ -12,6 +12,8 @@ import io.trireme.client.informer.SharedInformers;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.GrpcContainerRuntime;
+import io.trireme.node.dns.ClusterDns;
+import io.trireme.node.dns.ClusterDnsConfig;
 import io.trireme.node.kubelet.Kubelet;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.logs.LogRotator;
@@ -123,6 +125,13 @@ public final class Agent implements AutoCloseable {
         }
         if (config.runs(AgentConfig.Part.PROXY)) {
             add(ServiceProxy.open(node));
+        }
+        if (config.runs(AgentConfig.Part.DNS)) {
+            var dns = config.dns();
+            add(
+                    ClusterDns.open(
+                            new ClusterDnsConfig(clusterDns, dns.domain(), dns.resolvConf()),
+                            node));
         }
         if (config.runs(AgentConfig.Part.KUBELET)) {
             startKubelet(clusterDns);
