@@ -163,17 +163,11 @@ final class Leadership {
                 limit.toMillis());
     }
 
-    /** How long this member has led and heard of no quorum; zero if it does not lead. */
+    /** How long this member has heard of no quorum; zero if it does not lead. */
     Duration aloneFor() {
         try {
             RoleInfoProto role = own.get().getInfo().getRoleInfoProto();
-            if (!role.hasLeaderInfo()) {
-                return Duration.ZERO;
-            }
-            // Before its term began nobody could answer it.
-            Duration term = Duration.ofMillis(role.getRoleElapsedTimeMs());
-            Duration silence = status.lastContact(role);
-            return term.compareTo(silence) < 0 ? term : silence;
+            return role.hasLeaderInfo() ? status.lastContact(role) : Duration.ZERO;
         } catch (IOException e) {
             return Duration.ZERO;
         }

@@ -12,26 +12,28 @@ import java.util.function.Consumer;
 /**
  * Has this member resign when it leads and no quorum answers it (Raft thesis §6.2).
  *
- * <p>Ratis looks for that too, but only when its log has rested for an election timeout. Clients
- * that go on writing keep such a leader in office: it appends what they send, commits nothing, and
- * leaves all of them in doubt instead of refusing.
+ * <p>This replaces Ratis' own check, which never runs while clients write, and which deposes a
+ * leader whose own process was paused. Silence is therefore also counted in rounds, which stand
+ * still during a pause: afterwards the followers have 2 s to respond.
  */
 final class LoneLeader {
     private static final Logger LOG = LoggerFactory.getLogger(LoneLeader.class);
 
-    /** Ratis alone takes up to two election timeouts, so this comes in only where it fails. */
     private static final int ELECTION_TIMEOUTS = 2;
+    private static final int SILENT_ROUNDS_MIN = 5;
 
     private final String self;
     private final Leadership leadership;
+    private final Duration recent;
     private final Duration silenceMax;
 
-    /** In the last round; the rounds' own. */
-    private boolean aloneBefore;
+    /** Consecutive rounds without a recent response of a quorum; owned by the rounds' thread. */
+    private int silentRounds;
 
     private LoneLeader(String self, Leadership leadership, StoreTimeouts timeouts) {
         this.self = self;
         this.leadership = leadership;
+        this.recent = timeouts.electionTimeoutMin();
         this.silenceMax = timeouts.electionTimeoutMax().multipliedBy(ELECTION_TIMEOUTS);
     }
 
@@ -49,15 +51,13 @@ final class LoneLeader {
 
     private void look() {
         Duration silence = leadership.aloneFor();
-        boolean alone = silence.compareTo(silenceMax) > 0;
-        // A member that was itself paused finds everybody silent, until the next round.
-        if (alone && aloneBefore) {
+        silentRounds = silence.compareTo(recent) > 0 ? silentRounds + 1 : 0;
+        if (silentRounds >= SILENT_ROUNDS_MIN && silence.compareTo(silenceMax) > 0) {
             LOG.atWarn()
                     .addKeyValue("member", self)
                     .addKeyValue("silence-millis", silence.toMillis())
                     .log("no quorum answers; leadership is given up");
             leadership.resign(silenceMax);
         }
-        aloneBefore = alone;
     }
 }

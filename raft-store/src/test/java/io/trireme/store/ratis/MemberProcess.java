@@ -22,7 +22,7 @@ import java.util.TreeMap;
 
 /**
  * One member in a process of its own, which a test can stop and kill. It reads a command a line:
- * {@code put VALUE}, {@code get}, {@code leader}; and answers each by one line.
+ * {@code put VALUE}, {@code get}, {@code leader}, {@code term}; and answers each by one line.
  */
 final class MemberProcess {
     private static final Bytes KEY = Bytes.utf8("/key");
@@ -65,6 +65,7 @@ final class MemberProcess {
                     yield "ok " + found.entries().getFirst().value().toUtf8();
                 }
                 case "leader" -> "ok " + store.status().leader().orElse("");
+                case "term" -> "ok " + store.status().term();
                 default -> "failed unknown command " + line;
             };
         } catch (StoreException e) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.util.stream.Collectors.joining;
+
 import io.trireme.store.ratis.config.StoreTls;
 
 import org.junit.jupiter.api.AfterAll;
@@ -146,6 +148,28 @@ class StoppedLeaderIT {
             assertTrue(first.equals("ok " + value) || first.startsWith("failed"), first);
             assertEquals("ok " + value, stopped.ask("get"));
         }
+    }
+
+    /** As when a host stalls, or all members collect the garbage of the same large write. */
+    @Test
+    void aPauseOfAllMembersDoesNotDeposeTheLeader() throws Exception {
+        Member leader = members.get(awaitLeader(members.keySet().stream().toList()));
+        assertTrue(isOk(leader.ask("put before")));
+        String term = leader.ask("term");
+
+        String pids =
+                members.values().stream()
+                        .map(member -> "" + member.process().pid())
+                        .collect(joining(" "));
+        var pause =
+                new ProcessBuilder(
+                        "sh", "-c", "kill -STOP %s; sleep 3.5; kill -CONT %<s".formatted(pids));
+        assertEquals(0, pause.start().waitFor());
+
+        await().during(Duration.ofSeconds(1))
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> isOk(leader.ask("put after")));
+        assertEquals(term, leader.ask("term"));
     }
 
     /** {@code -Dkills=50} for a better number. */

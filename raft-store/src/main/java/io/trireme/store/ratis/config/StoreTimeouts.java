@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param electionTimeoutMin a follower that hears nothing for longer may stand for election
  * @param electionTimeoutMax and does so at the latest after this
- * @param attempt one try to reach the leader
+ * @param attempt one try to reach the leader; a write gets another 2 s for each MiB
  * @param request a call as a whole; afterwards it is unavailable, or its outcome unknown
  * @param close giving leadership away before stopping
  */

@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.leader;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerClient;
 
@@ -83,7 +85,9 @@ public final class DivisionChannel implements LeaderChannel {
                             OwnDivision.requireAddress(own.get(), leader),
                             Calls.PROPOSE,
                             request,
-                            Duration.ofMillis(attemptMillis));
+                            Duration.ofNanos(
+                                    AttemptLimit.nanos(
+                                            MILLISECONDS.toNanos(attemptMillis), entry.length)));
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -106,7 +106,8 @@ public final class EntryDelivery {
                 continue;
             }
             leaderless = System.nanoTime() + leaderlessNanos;
-            switch (attempt(leader.get(), entry, bytes, Math.min(left, attemptNanos))) {
+            long limit = Math.min(left, AttemptLimit.nanos(attemptNanos, bytes.length));
+            switch (attempt(leader.get(), entry, bytes, limit)) {
                 case Answered(EntryReply.Applied(var outcomes)) -> {
                     return outcomes;
                 }
@@ -142,10 +143,9 @@ public final class EntryDelivery {
 
     private Attempt attempt(RaftPeerId leader, Entry entry, byte[] bytes, long limitNanos)
             throws InterruptedException {
-        // A copy: the channel goes on to wait for the answer.
-        CompletableFuture<RaftClientReply> answer = channel.write(leader, bytes).copy();
+        CompletableFuture<RaftClientReply> answer = channel.write(leader, bytes);
         try {
-            RaftClientReply reply = Deadlines.limit(answer, limitNanos).get();
+            RaftClientReply reply = await(leader, answer, limitNanos);
             if (!reply.isSuccess()) {
                 return failed(reply.getException());
             }
@@ -157,6 +157,28 @@ public final class EntryDelivery {
                     .orElseGet(() -> new Failed(true, new TimeoutException(LAGS)));
         } catch (ExecutionException e) {
             return failed(e.getCause());
+        }
+    }
+
+    /** Waits beyond the timeout of a small entry only while the leader stays the same. */
+    private RaftClientReply await(
+            RaftPeerId leader, CompletableFuture<RaftClientReply> answer, long limitNanos)
+            throws InterruptedException, ExecutionException {
+        long deadline = System.nanoTime() + limitNanos;
+        long wait = Math.min(limitNanos, attemptNanos);
+        while (true) {
+            try {
+                // A copy: the channel goes on to wait for the answer.
+                return Deadlines.limit(answer.copy(), wait).get();
+            } catch (ExecutionException e) {
+                if (answer.isDone()) {
+                    return answer.get();
+                }
+                wait = Math.min(deadline - System.nanoTime(), RETRY_NANOS);
+                if (wait <= 0 || !leader(true).equals(Optional.of(leader))) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -70,7 +70,7 @@ public final class GroupCommit {
     /**
      * @param limitMillis an answer that is not there after so long is not waited for; the entries
      *     may be applied nevertheless. One that has waited for so long does not go any more: its
-     *     member has asked again.
+     *     member has asked again. Large entries get more time ({@link AttemptLimit}).
      */
     public GroupCommit(RaftGroupId group, StoreLimits limits, long limitMillis) {
         this(group, limits, limitMillis, System::nanoTime, ownThread());
@@ -202,7 +202,7 @@ public final class GroupCommit {
     private void dropLate(RaftServer server) {
         long now = nanoTime.getAsLong();
         while (!waiting.isEmpty()
-                && now - waiting.peek().arrivedNanos() >= MILLISECONDS.toNanos(limitMillis)) {
+                && now - waiting.peek().arrivedNanos() >= limitNanos(waiting.peek().sizeBytes())) {
             Proposal late = waiting.remove();
             waitingBytes -= late.sizeBytes();
             RaftClientReply answer =
@@ -217,13 +217,18 @@ public final class GroupCommit {
             return;
         }
         long begun = nanoTime.getAsLong();
+        long sizeBytes = sent.stream().mapToLong(Proposal::sizeBytes).sum();
         var _ =
-                Deadlines.limit(ask(server, sent), MILLISECONDS.toNanos(limitMillis))
+                Deadlines.limit(ask(server, sent), limitNanos(sizeBytes))
                         .whenComplete(
                                 (reply, failure) -> {
                                     sendNext(server, sent.size(), begun);
                                     answer(server, sent, reply, failure);
                                 });
+    }
+
+    private long limitNanos(long sizeBytes) {
+        return AttemptLimit.nanos(MILLISECONDS.toNanos(limitMillis), sizeBytes);
     }
 
     private void sendNext(RaftServer server, int answered, long begunNanos) {

@@ -115,7 +115,11 @@ public final class RaftSettings {
         RaftServerConfigKeys.setStagingTimeout(
                 properties, millis(timeouts.request().toMillis() * 3));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(1000));
+        // A leader steps down after a JVM pause of this length, even the only member. Nothing needs
+        // that: reads do not rest on a lease. The value is also the wait after Ratis' own quorum
+        // check fails, which StoreRpcType turns off.
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+                properties, TimeDuration.valueOf(1, TimeUnit.HOURS));
         // Repeated entries are known by the state itself, not by this cache.
         RaftServerConfigKeys.RetryCache.setExpiryTime(
                 properties, TimeDuration.valueOf(2, TimeUnit.SECONDS));

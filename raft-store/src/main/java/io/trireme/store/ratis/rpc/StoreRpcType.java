@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.rpc;
 
+import io.trireme.store.ratis.leader.RatisInternals;
+
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
@@ -39,6 +41,8 @@ public final class StoreRpcType implements RpcType {
         @Override
         public LogAppender newLogAppender(
                 RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
+            // LoneLeader checks the quorum instead. A leader without followers cannot lose it.
+            RatisInternals.disableQuorumCheck(division);
             var appender = new StoreLogAppender(division, leader, follower, parts);
             parts.followers().add(appender);
             return appender;

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 @Timeout(60)
@@ -135,5 +136,63 @@ final class EntryDeliveryTest {
         var leader = new ScriptedLeader(_ -> answers.next());
         assertEquals(List.of(ScriptedLeader.OUTCOME), deliver(leader, LONG));
         assertEquals(List.of(ENTRY, ENTRY, ENTRY), leader.received());
+    }
+
+    @Test
+    void aLargeEntryThatReplicatesSlowlyIsSentOnce() throws Exception {
+        var slow =
+                new ScriptedLeader(
+                        entry ->
+                                new CompletableFuture<RaftClientReply>()
+                                        .completeOnTimeout(
+                                                ScriptedLeader.applied(entry),
+                                                300,
+                                                TimeUnit.MILLISECONDS));
+
+        assertEquals(List.of(ScriptedLeader.OUTCOME), deliverLarge(slow, LONG));
+
+        assertEquals(1, slow.received().size());
+    }
+
+    /** The whole call is shorter than one attempt for an entry of this size. */
+    @Test
+    void aLargeEntryGoesToANewLeaderWithoutWaitingForTheSilentOne() throws Exception {
+        var successor = RaftPeerId.valueOf("b");
+        var channel =
+                new LeaderChannel() {
+                    private final LeaderSignal signal = new LeaderSignal();
+                    private RaftPeerId leader = LEADER;
+
+                    @Override
+                    public LeaderSignal signal() {
+                        return signal;
+                    }
+
+                    @Override
+                    public Optional<RaftPeerId> leader() {
+                        return Optional.of(leader);
+                    }
+
+                    @Override
+                    public CompletableFuture<RaftClientReply> write(RaftPeerId to, byte[] entry) {
+                        leader = successor;
+                        return to.equals(successor)
+                                ? completedFuture(ScriptedLeader.applied(ENTRY))
+                                : new CompletableFuture<>();
+                    }
+                };
+
+        assertEquals(List.of(ScriptedLeader.OUTCOME), deliverLarge(channel, Duration.ofSeconds(8)));
+    }
+
+    /** Delivers 4 MiB where an attempt for a small entry lasts 50 ms. */
+    private static List<CommandOutcome> deliverLarge(LeaderChannel channel, Duration limit)
+            throws Exception {
+        var put = Transaction.put(Bytes.utf8("/a"), Bytes.wrap(new byte[4 << 20]));
+        var timeouts = new StoreTimeouts(SHORT, LONG, Duration.ofMillis(50), LONG, LONG);
+        return new EntryDelivery(channel, (_, _, _) -> Optional.empty(), timeouts)
+                .deliver(
+                        new Entry(new UUID(0, 1), 1, List.of(new Command.Commit(put))),
+                        System.nanoTime() + limit.toNanos());
     }
 }

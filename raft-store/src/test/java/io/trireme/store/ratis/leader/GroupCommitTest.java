@@ -11,6 +11,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.trireme.store.Bytes;
+import io.trireme.store.Transaction;
+import io.trireme.store.core.Command;
 import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryCodec;
 import io.trireme.store.core.EntryReply;
@@ -228,5 +230,19 @@ class GroupCommitTest {
 
     private static EntryReply reply(CompletableFuture<RaftClientReply> answer) throws Exception {
         return Replies.decode(answer.get(10, SECONDS).getMessage());
+    }
+
+    @Test
+    void aLargeEntryHasMoreTimeInTheLogThanASmallOne() {
+        var put = Transaction.put(Bytes.utf8("/a"), Bytes.wrap(new byte[4 << 20]));
+        var entry = new Entry(new UUID(1, 1), 1, List.of(new Command.Commit(put)));
+        var large = propose(commits(20), EntryCodec.encode(entry));
+        var small =
+                propose(commits(20), EntryCodec.encode(new Entry(new UUID(1, 2), 1, List.of())));
+        assertFalse(small.join().isSuccess());
+
+        log.getFirst().commit();
+
+        assertTrue(large.join().isSuccess());
     }
 }
