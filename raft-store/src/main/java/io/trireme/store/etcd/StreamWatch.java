@@ -19,6 +19,7 @@ final class StreamWatch {
     private final WatchStream stream;
     private final EtcdLimits limits;
     private final Headers headers;
+    private final Revision beforeStart;
 
     /** Every change up to here was sent; guarded by the stream's lock. */
     private Revision progress;
@@ -39,6 +40,7 @@ final class StreamWatch {
         this.terms = terms;
         this.right = right;
         this.watch = watch;
+        this.beforeStart = progress;
         this.progress = progress;
         this.stream = stream;
         this.limits = limits;
@@ -51,6 +53,11 @@ final class StreamWatch {
 
     Revision progress() {
         return progress;
+    }
+
+    /** Whether the watch's first revision is at most the one after this. */
+    boolean hasStartedAt(Revision revision) {
+        return !beforeStart.isAfter(revision);
     }
 
     void progressed(Revision revision) {
@@ -98,7 +105,12 @@ final class StreamWatch {
                 List<WatchResponse> responses =
                         WatchResponses.of(terms, events, upTo, headers, limits.requestBytesMax());
                 boolean due = responses.isEmpty() && terms.progress() && left().isZero();
-                yield send(due ? List.of(stream.bookmark(this, upTo)) : responses, upTo);
+                boolean open =
+                        stream.deliver(this, due ? stream.bookmark(this, upTo) : responses, upTo);
+                if (due || !responses.isEmpty()) {
+                    spokeNanos = System.nanoTime();
+                }
+                yield open;
             }
             case Watch.Compacted(var floor) -> {
                 stream.compacted(this, floor);
@@ -109,14 +121,6 @@ final class StreamWatch {
                 yield false;
             }
         };
-    }
-
-    private boolean send(List<WatchResponse> responses, Revision upTo) throws InterruptedException {
-        boolean open = stream.deliver(this, responses, upTo);
-        if (!responses.isEmpty()) {
-            spokeNanos = System.nanoTime();
-        }
-        return open;
     }
 
     private Duration patience() {

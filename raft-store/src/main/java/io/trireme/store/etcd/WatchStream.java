@@ -28,6 +28,12 @@ final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.La
     /** Of a response that is about no one watch, or none that exists. */
     private static final long NO_WATCH = -1;
 
+    /**
+     * How often a progress request may be overtaken by newer events. Then it is dropped, as etcd
+     * drops one while a watch is behind; clients ask again.
+     */
+    private static final int OVERTAKEN_MAX = 64;
+
     private final Store store;
     private final Headers headers;
     private final EtcdLimits limits;
@@ -40,6 +46,11 @@ final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.La
     private final Map<Long, StreamWatch> watches = new TreeMap<>();
     private long nextId;
     private Optional<Revision> progressAsked = Optional.empty();
+    private int overtaken;
+
+    /** The highest revision in a response so far; a progress response never names a lower one. */
+    private Revision newestSent = Revision.ZERO;
+
     private boolean ended;
 
     /**
@@ -100,7 +111,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.La
             }
             Optional<String> refusal = denied.or(() -> refusal(request, range));
             if (refusal.isPresent()) {
-                responses.onNext(
+                send(
                         created(status, NO_WATCH)
                                 .setCanceled(true)
                                 .setCancelReason(refusal.get())
@@ -123,7 +134,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.La
                             headers);
             watches.put(id, watch);
             watch.reportProgressFrom(progressAsked.orElse(Revision.MAX));
-            responses.onNext(created(status, id).build());
+            send(created(status, id).build());
             watch.start();
         } finally {
             lock.unlock();
@@ -164,7 +175,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.La
                 return;
             }
             watch.close();
-            responses.onNext(
+            send(
                     WatchResponse.newBuilder()
                             .setHeader(headers.now())
                             .setWatchId(id)
@@ -181,24 +192,49 @@ final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.La
         Revision now = store.status().revision();
         lock.lock();
         try {
-            progressAsked = Optional.of(now);
-            watches.values().forEach(watch -> watch.reportProgressFrom(now));
+            overtaken = 0;
+            awaitProgress(Optional.of(now));
             answerProgress();
         } finally {
             lock.unlock();
         }
     }
 
+    private void awaitProgress(Optional<Revision> revision) {
+        progressAsked = revision;
+        watches.values().forEach(watch -> watch.reportProgressFrom(revision.orElse(Revision.MAX)));
+    }
+
+    /**
+     * Clients resume behind the revision of a progress response. A lower one than an event's, or
+     * than a watch's start, would bring them events twice or from before that start.
+     */
     private void answerProgress() {
-        if (progressAsked.isEmpty() || ended) {
+        if (progressAsked.isEmpty() || ended || !allReached(progressAsked.get())) {
             return;
         }
-        Revision asked = progressAsked.get();
-        if (watches.values().stream().noneMatch(watch -> asked.isAfter(watch.progress()))) {
-            progressAsked = Optional.empty();
-            watches.values().forEach(watch -> watch.reportProgressFrom(Revision.MAX));
-            responses.onNext(progress(NO_WATCH, asked));
+        Revision revision =
+                newestSent.isAfter(progressAsked.get()) ? newestSent : progressAsked.get();
+        if (!allReached(revision)) {
+            awaitProgress(++overtaken > OVERTAKEN_MAX ? Optional.empty() : Optional.of(revision));
+            return;
         }
+        awaitProgress(Optional.empty());
+        if (watches.values().stream().allMatch(watch -> watch.hasStartedAt(revision))) {
+            send(progress(NO_WATCH, revision));
+        }
+    }
+
+    private boolean allReached(Revision revision) {
+        return watches.values().stream().noneMatch(watch -> revision.isAfter(watch.progress()));
+    }
+
+    private void send(WatchResponse response) {
+        var revision = new Revision(response.getHeader().getRevision());
+        if (revision.isAfter(newestSent)) {
+            newestSent = revision;
+        }
+        responses.onNext(response);
     }
 
     private WatchResponse progress(long id, Revision revision) {
@@ -206,13 +242,12 @@ final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.La
     }
 
     /**
-     * Word that a watch has sent all up to a revision.
-     *
-     * @param upTo may lie ahead of the present, for a watch that begins there
+     * The notification that a watch has sent all up to a revision; none if it starts in the future.
      */
-    WatchResponse bookmark(StreamWatch watch, Revision upTo) {
-        Revision now = store.status().revision();
-        return progress(watch.id(), upTo.isAfter(now) ? now : upTo);
+    List<WatchResponse> bookmark(StreamWatch watch, Revision upTo) {
+        return upTo.isAfter(store.status().revision())
+                ? List.of()
+                : List.of(progress(watch.id(), upTo));
     }
 
     /**
@@ -231,7 +266,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.La
                 if (!isOpen(watch)) {
                     return false;
                 }
-                responses.onNext(response);
+                send(response);
             }
             watch.progressed(upTo);
             answerProgress();
@@ -266,7 +301,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.La
                                 .setWatchId(watch.id())
                                 .setCanceled(true);
                 why.accept(response);
-                responses.onNext(response.build());
+                send(response.build());
                 answerProgress();
             }
         } finally {

@@ -185,10 +185,61 @@ class WatchServiceTest {
         }
         assertEquals(0, response.getWatchId());
         assertEquals(0, response.getEventsCount());
-        // One that begins in the future does not promise what is not there yet.
-        client = new WatchClient(door.channel());
-        client.create(watch("a").setStartRevision(100).setProgressNotify(true));
-        assertEquals(2, client.next().getHeader().getRevision());
+    }
+
+    @Test
+    void aWatchThatStartsInTheFutureGetsNoProgressUntilThen() throws InterruptedException {
+        reopen(EtcdLimits.DEFAULT.withProgressInterval(Duration.ofMillis(20)));
+        client.create(watch("a").setStartRevision(4).setProgressNotify(true));
+
+        client.askProgress();
+        // The stream takes requests in order, and the second watch shows that intervals pass.
+        assertTrue(client.create(watch("b").setProgressNotify(true)).getCreated());
+        for (int i = 0; i < 5; i++) {
+            assertEquals(1, client.next().getWatchId());
+        }
+        put("c", "1");
+        put("c", "2");
+
+        WatchResponse response = client.next();
+        while (response.getWatchId() == 1) {
+            response = client.next();
+        }
+        assertEquals(0, response.getWatchId());
+        assertEquals(3, response.getHeader().getRevision());
+    }
+
+    @Test
+    void progressIsNeverBelowAnEventThatWasSentNorAboveOneThatFollows()
+            throws InterruptedException {
+        client.create(watch("a"));
+        client.create(watch("b"));
+        client.create(watch("quiet"));
+        long event = 0;
+        long progress = 0;
+        int writes = 0;
+        int events = 0;
+
+        for (int round = 0; round < 300; round++) {
+            client.askProgress();
+            for (int i = 0; i < 10; i++) {
+                put(++writes % 2 == 0 ? "a" : "b", "1");
+            }
+            boolean answered = false;
+            while (!answered || events < writes) {
+                WatchResponse response = client.next();
+                for (Event one : response.getEventsList()) {
+                    assertTrue(one.getKv().getModRevision() > progress, response::toString);
+                    event = Math.max(event, one.getKv().getModRevision());
+                    events++;
+                }
+                if (response.getWatchId() == -1) {
+                    progress = response.getHeader().getRevision();
+                    assertTrue(progress >= event, "progress " + progress + " after event " + event);
+                    answered = true;
+                }
+            }
+        }
     }
 
     @Test
