@@ -19,13 +19,20 @@ import io.trireme.store.Transaction;
 import io.trireme.store.Watch;
 import io.trireme.store.ratis.config.StoreLimits;
 
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 
 /** Members that close, come back, lag behind or are alone. */
 @Timeout(120)
@@ -101,9 +108,10 @@ class RestartedMemberIT {
     }
 
     @Test
-    void aMemberThatLagsGetsASnapshotAndItsWatchHasNoGap() throws Exception {
+    void aMemberThatLagsGetsASnapshotSyncsItAndItsWatchHasNoGap() throws Exception {
         var limits = StoreLimits.DEFAULT.withSnapshotEntries(100);
-        try (var group = new TestGroup(folder, limits, 3).openAll()) {
+        try (var group = new TestGroup(folder, limits, 3).openAll();
+                var fsyncs = new Recording()) {
             String lagging = group.follower();
             put(group.store(lagging), KEY, "first");
             group.close(lagging);
@@ -113,6 +121,8 @@ class RestartedMemberIT {
             for (int i = 0; i < 400; i++) {
                 put(other, Bytes.utf8("/" + i % 50), large + i);
             }
+            fsyncs.enable("jdk.FileForce").withoutThreshold();
+            fsyncs.start();
             RatisStore again = group.open(lagging);
             Watch watch = again.watch(ALL, new Revision(1));
             // Receiving and loading 40 MB may take a busy machine longer than a call waits.
@@ -123,7 +133,40 @@ class RestartedMemberIT {
             assertEquals(other.range(RangeRequest.of(ALL)), again.range(RangeRequest.of(ALL)));
             put(again, KEY, "after");
             assertEquals("after", read(other, KEY));
+            assertSnapshotSynced(group.dataFolder(lagging), fsyncs);
         }
+    }
+
+    /** Files and directory are synced where they were received, and then their new parent. */
+    private void assertSnapshotSynced(Path data, Recording fsyncs) throws IOException {
+        Path dump = folder.resolve("fsyncs.jfr");
+        fsyncs.dump(dump);
+        List<Path> synced =
+                RecordingFile.readAllEvents(dump).stream()
+                        .sorted(Comparator.comparing(RecordedEvent::getStartTime))
+                        .map(event -> Path.of(event.getString("path")))
+                        .filter(path -> path.startsWith(data))
+                        .toList();
+        Path received =
+                synced.stream()
+                        .filter(
+                                path ->
+                                        path.toString()
+                                                .matches(".*/tmp/snapshot-[^/]*/checkpoint-[^/]*"))
+                        .findFirst()
+                        .orElseThrow(
+                                () -> new AssertionError("no received directory in " + synced));
+        for (String file : List.of("CURRENT", "MANIFEST-\\d+", "OPTIONS-\\d+", "\\d+\\.sst")) {
+            assertTrue(
+                    synced.stream()
+                            .anyMatch(
+                                    path ->
+                                            path.getParent().equals(received)
+                                                    && path.getFileName().toString().matches(file)),
+                    () -> file + " in " + synced);
+        }
+        Path storage = received.getParent().getParent().getParent();
+        assertTrue(synced.lastIndexOf(storage) > synced.indexOf(received), synced::toString);
     }
 
     @Test

@@ -3,14 +3,17 @@ package io.trireme.store.ratis.rpc;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.trireme.store.Bytes;
+import io.trireme.store.ratis.files.ReceivedSnapshot;
 import io.trireme.store.ratis.leader.DivisionStandings;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.Routes;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.GroupInfoRequest;
@@ -19,6 +22,7 @@ import org.apache.ratis.protocol.GroupListRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
 
@@ -74,7 +78,21 @@ final class ServedCalls {
     private CompletableFuture<InstallSnapshotReplyProto> installSnapshot(
             InstallSnapshotRequestProto chunk) throws IOException {
         requireAddressee(chunk.getServerRequest());
-        return completedFuture(guard.installSnapshot(chunk));
+        InstallSnapshotReplyProto reply = guard.installSnapshot(chunk);
+        RaftStorage storage =
+                server.getDivision(
+                                ProtoUtils.toRaftGroupId(chunk.getServerRequest().getRaftGroupId()))
+                        .getRaftStorage();
+        // A leader repeats a transfer whose last sync failed, and hears "already installed".
+        if (chunk.getSnapshotChunk().getDone()
+                || reply.getResult() == InstallSnapshotResult.ALREADY_INSTALLED) {
+            ReceivedSnapshot.syncRename(storage);
+        } else if (reply.getResult() == InstallSnapshotResult.SUCCESS) {
+            for (FileChunkProto part : chunk.getSnapshotChunk().getFileChunksList()) {
+                ReceivedSnapshot.syncFile(storage, part.getFilename());
+            }
+        }
+        return completedFuture(reply);
     }
 
     private CompletableFuture<Bytes> standing(RaftRpcRequestProto request) throws IOException {

@@ -10,6 +10,7 @@ import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateTransition;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.MemberRemovedException;
+import io.trireme.store.ratis.files.ReceivedSnapshot;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.leader.Followers;
 import io.trireme.store.ratis.leader.Replies;
@@ -38,6 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +62,7 @@ public final class StoreStateMachine extends BaseStateMachine {
     private final Runnable onLeaderChange;
     private final Snapshots snapshots = new Snapshots();
     private final BackgroundWork background;
+    private volatile RaftStorage storage;
 
     public StoreStateMachine(
             StoreConfig config,
@@ -84,6 +87,7 @@ public final class StoreStateMachine extends BaseStateMachine {
                 .startAndTransition(
                         () -> {
                             super.initialize(server, group, storage);
+                            this.storage = storage;
                             snapshots.init(storage);
                             recover();
                         });
@@ -261,9 +265,16 @@ public final class StoreStateMachine extends BaseStateMachine {
         return background.checkpointIfDue();
     }
 
-    /** Before a received snapshot replaces the files. */
+    /** Called when a snapshot is received whole, before it replaces the checkpoints. */
     @Override
     public void pause() {
+        try {
+            ReceivedSnapshot.syncAll(storage);
+        } catch (IOException e) {
+            var fault = new UncheckedIOException("cannot sync a received snapshot", e);
+            onFault.accept(fault);
+            throw fault;
+        }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
