@@ -16,7 +16,9 @@ import java.util.stream.Stream;
 public final class ReceivedSnapshot {
     private ReceivedSnapshot() {}
 
-    /** Syncs a file that is still being received, so that little is left for {@link #syncAll}. */
+    /**
+     * Syncs a file of several chunks as it arrives, so that little is left for {@link #syncAll}.
+     */
     public static void syncFile(RaftStorage storage, String name) throws IOException {
         Path file = Path.of(name).getFileName();
         sync(storage, path -> path.endsWith(file));

@@ -8,6 +8,7 @@ import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -34,6 +36,9 @@ public final class Snapshots implements StateMachineStorage {
 
     private volatile Path folder;
     private volatile SnapshotInfo latest;
+
+    /** The checkpoints that are being sent, once for each transfer. */
+    private final List<TermIndex> retained = new CopyOnWriteArrayList<>();
 
     @Override
     public void init(RaftStorage storage) throws IOException {
@@ -84,7 +89,20 @@ public final class Snapshots implements StateMachineStorage {
         }
         refresh();
         List<Path> all = checkpoints();
-        all.subList(0, Math.max(0, all.size() - KEPT)).forEach(DataFolder::deleteTree);
+        for (Path old : all.subList(0, Math.max(0, all.size() - KEPT))) {
+            if (!retained.contains(entryOf(old))) {
+                DataFolder.deleteTree(old);
+            }
+        }
+    }
+
+    /**
+     * Keeps a checkpoint until the result is closed. Otherwise a transfer that lasts longer than
+     * two further checkpoints would fail, and under load every retry too.
+     */
+    public Closeable retain(TermIndex checkpoint) {
+        retained.add(checkpoint);
+        return () -> retained.remove(checkpoint);
     }
 
     /** Looks again at what is there, after Ratis replaced the folder. */

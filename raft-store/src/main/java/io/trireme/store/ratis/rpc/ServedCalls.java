@@ -89,7 +89,9 @@ final class ServedCalls {
             ReceivedSnapshot.syncRename(storage);
         } else if (reply.getResult() == InstallSnapshotResult.SUCCESS) {
             for (FileChunkProto part : chunk.getSnapshotChunk().getFileChunksList()) {
-                ReceivedSnapshot.syncFile(storage, part.getFilename());
+                if (!part.getDone() || part.getOffset() > 0) {
+                    ReceivedSnapshot.syncFile(storage, part.getFilename());
+                }
             }
         }
         return completedFuture(reply);

@@ -2,6 +2,7 @@ package io.trireme.store.ratis.rpc;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.rpc.AppendSchedule.Send;
 import io.trireme.store.ratis.transport.Calls;
 
@@ -167,7 +168,10 @@ final class StoreLogAppender extends LogAppenderBase {
     }
 
     private void install(SnapshotInfo snapshot) throws IOException {
-        new SnapshotTransfer(this, term, parts.peers(), WRITE_LIMIT).send(snapshot);
+        var snapshots = (Snapshots) getServer().getStateMachine().getStateMachineStorage();
+        try (var _ = snapshots.retain(snapshot.getTermIndex())) {
+            new SnapshotTransfer(this, term, parts.peers(), WRITE_LIMIT).send(snapshot);
+        }
         synchronized (schedule) {
             getFollower().setSnapshotIndex(snapshot.getIndex());
             getFollower().setAttemptedToInstallSnapshot();
