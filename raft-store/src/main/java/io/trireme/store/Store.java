@@ -37,6 +37,16 @@ public interface Store extends AutoCloseable {
     TransactionOutcome commit(Transaction transaction, AnswerSpace space);
 
     /**
+     * Applies a transaction, once, even if the quota is reached. This is for the small writes that
+     * freeing space depends on; the caller must bound what they add.
+     *
+     * @throws StoreException.NoSpace if an operator raised an alarm, or alarms changed meanwhile
+     */
+    default TransactionOutcome commitOverQuota(Transaction transaction) {
+        return commit(transaction);
+    }
+
+    /**
      * The store's revision at some moment after the call began, and no earlier than any write that
      * was acknowledged before it; linearizable.
      */

@@ -89,6 +89,24 @@ public record SpaceQuota(long bytes) {
     }
 
     /**
+     * The commands of one entry that commit a transaction in spite of the quota's alarms: disarm,
+     * commit, raise again. An alarm that the leader is about to clear is not raised again, since
+     * that could undo the clearing. An operator's alarm stays in force.
+     */
+    public List<Command> planOverQuota(Holding holding, Command.Commit commit) {
+        if (!holding.alarms().stream().allMatch(SpaceQuota::isOwn)) {
+            return List.of(commit);
+        }
+        List<Command> commands = new ArrayList<>();
+        holding.alarms().forEach(alarm -> commands.add(new Command.DisarmAlarm(alarm.member())));
+        commands.add(commit);
+        if (!isClear(holding.space())) {
+            holding.alarms().forEach(alarm -> commands.add(new Command.RaiseAlarm(alarm.member())));
+        }
+        return commands;
+    }
+
+    /**
      * The floor that the space asks for; nothing while an earlier one is still being worked off.
      */
     public Optional<Revision> planFloor(Holding holding) {

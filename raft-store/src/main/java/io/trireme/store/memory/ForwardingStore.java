@@ -41,6 +41,11 @@ public abstract class ForwardingStore implements Store {
     }
 
     @Override
+    public TransactionOutcome commitOverQuota(Transaction transaction) {
+        return store.commitOverQuota(transaction);
+    }
+
+    @Override
     public Revision currentRevision() {
         return store.currentRevision();
     }

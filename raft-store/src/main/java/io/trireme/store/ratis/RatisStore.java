@@ -33,6 +33,7 @@ import io.trireme.store.core.EntryReply;
 import io.trireme.store.core.Invariant;
 import io.trireme.store.core.LeaseRows;
 import io.trireme.store.core.RowView;
+import io.trireme.store.core.SpaceQuota;
 import io.trireme.store.core.StateHash;
 import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateReader;
@@ -243,6 +244,15 @@ public final class RatisStore implements Store {
                         view -> new StateReader(view, ANSWER_BYTES_MAX, space).read(transaction))
                 : propose(new Command.Commit(transaction), CommandOutcome.Committed.class)
                         .outcome();
+    }
+
+    @Override
+    public TransactionOutcome commitOverQuota(Transaction transaction) {
+        SpaceQuota.Holding holding = readLinearizable(SpaceQuota.Holding::read);
+        try (var _ = commits.time()) {
+            return SpaceWatch.commitOverQuota(
+                    config.upkeep().quota(), holding, transaction, proposer);
+        }
     }
 
     @Override

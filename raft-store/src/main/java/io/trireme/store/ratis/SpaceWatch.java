@@ -2,17 +2,22 @@ package io.trireme.store.ratis;
 
 import io.trireme.store.Revision;
 import io.trireme.store.StoreException;
+import io.trireme.store.Transaction;
+import io.trireme.store.TransactionOutcome;
 import io.trireme.store.core.Command;
+import io.trireme.store.core.CommandOutcome;
 import io.trireme.store.core.HistoryAge;
 import io.trireme.store.core.RowView;
 import io.trireme.store.core.SpaceQuota;
 import io.trireme.store.ratis.config.StoreConfig;
+import io.trireme.store.ratis.leader.Proposer;
 import io.trireme.store.ratis.rows.RocksRows;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -61,6 +66,30 @@ final class SpaceWatch {
                 onFault);
     }
 
+    /** Commits as {@link SpaceQuota#planOverQuota} says; on any member. */
+    static TransactionOutcome commitOverQuota(
+            SpaceQuota quota,
+            SpaceQuota.Holding holding,
+            Transaction transaction,
+            Proposer proposer) {
+        var commit = new Command.Commit(transaction);
+        List<Command> commands = quota.planOverQuota(holding, commit);
+        List<CommandOutcome> outcomes = proposer.proposeAll(commands);
+        if (commands.getLast() instanceof Command.Commit
+                && outcomes.contains(new CommandOutcome.AlarmSet(true))) {
+            logCleared(quota, holding);
+        }
+        return ((CommandOutcome.Committed) outcomes.get(commands.indexOf(commit)).requireAnswer())
+                .outcome();
+    }
+
+    private static void logCleared(SpaceQuota quota, SpaceQuota.Holding holding) {
+        LOG.atWarn()
+                .addKeyValue("in-use-bytes", holding.space().inUseBytes())
+                .addKeyValue("quota-bytes", quota.bytes())
+                .log("there is space again: writes are taken");
+    }
+
     private void round() {
         SpaceQuota.Holding holding;
         try (RowView view = rows.view()) {
@@ -90,11 +119,7 @@ final class SpaceWatch {
                             .addKeyValue("in-use-bytes", holding.space().inUseBytes())
                             .addKeyValue("quota-bytes", quota.bytes())
                             .log("the quota is reached: writes are refused until there is space");
-            case Command.DisarmAlarm _ ->
-                    LOG.atWarn()
-                            .addKeyValue("in-use-bytes", holding.space().inUseBytes())
-                            .addKeyValue("quota-bytes", quota.bytes())
-                            .log("there is space again: writes are taken");
+            case Command.DisarmAlarm _ -> logCleared(quota, holding);
             default ->
                     LOG.atDebug()
                             .addKeyValue("command", command)

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trireme.store.Alarm;
+import io.trireme.store.Bytes;
 import io.trireme.store.Revision;
+import io.trireme.store.Transaction;
 
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +90,20 @@ class SpaceQuotaTest {
         assertEquals(Optional.empty(), QUOTA.planFloor(holding(9_000, 7_000, space)));
         assertEquals(floor(10_000), QUOTA.planFloor(holding(9_000, 9_000, space)));
         assertEquals(Optional.empty(), QUOTA.planFloor(holding(10_000, 10_000, space)));
+    }
+
+    @Test
+    void aCommitOverTheQuotaLiftsOnlyTheQuotasAlarmAndOnlyForItself() {
+        var commit = new Command.Commit(Transaction.put(Bytes.utf8("/a"), Bytes.EMPTY));
+        var disarm = new Command.DisarmAlarm("b");
+        var held = new Alarm("c", Alarm.Kind.HELD);
+
+        assertEquals(
+                List.of(disarm, commit, new Command.RaiseAlarm("b")),
+                QUOTA.planOverQuota(holding(95, 0, OTHERS), commit));
+        assertEquals(List.of(disarm, commit), QUOTA.planOverQuota(holding(89, 0, OTHERS), commit));
+        assertEquals(List.of(commit), QUOTA.planOverQuota(holding(95, 0), commit));
+        assertEquals(List.of(commit), QUOTA.planOverQuota(holding(95, 0, OTHERS, held), commit));
     }
 
     @Test

@@ -25,8 +25,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /** Three members with the smallest quota, and the real etcdctl. */
 @Timeout(120)
@@ -82,6 +85,7 @@ class QuotaIT {
             puts++;
             assertTrue(puts < MANY, "no quota refuses anything");
         }
+        assertOnlyCommitsOverQuotaPass(group);
         etcdctl.assertFails(NO_SPACE, "put", "/small", "2");
         etcdctl.assertFails(NO_SPACE, "lease", "grant", "60");
         assertEquals(List.of("/small", "1"), etcdctl.lines("get", "/small"));
@@ -100,6 +104,20 @@ class QuotaIT {
         for (String id : group.ids()) {
             eventually(() -> group.store(id).space().inUseBytes() < SpaceQuota.BYTES_MIN / 8);
         }
+    }
+
+    /** They share entries of the log with ordinary puts, of which none may slip through. */
+    private static void assertOnlyCommitsOverQuotaPass(EtcdGroup group) {
+        var renewal = Transaction.put(Bytes.utf8("/lease"), Bytes.utf8("1"));
+        List<Future<Boolean>> asExpected = new ArrayList<>();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < 30; i++) {
+                RatisStore store = group.store(group.ids().get(i % 3));
+                asExpected.add(threads.submit(() -> store.commitOverQuota(renewal).succeeded()));
+                asExpected.add(threads.submit(() -> !put(store, "/ordinary")));
+            }
+        }
+        asExpected.forEach(result -> assertTrue(result.resultNow()));
     }
 
     /** Much more than an entry of the log may hold in memory. */

@@ -64,15 +64,23 @@ public final class Proposer implements AutoCloseable {
 
     /** A call that waits for its answer. */
     private record Call(
-            Command command,
+            List<Command> commands,
             long sizeBytes,
             long deadlineNanos,
-            CompletableFuture<CommandOutcome> answer) {}
+            CompletableFuture<List<CommandOutcome>> answer) {}
 
     private record Batch(Entry entry, List<Call> calls) {}
 
     public CommandOutcome propose(Command command) {
-        long size = EntryCodec.sizeBytes(command);
+        return proposeAll(List.of(command)).getFirst();
+    }
+
+    /** Proposes a few commands in one entry, so that nothing is applied between them. */
+    public List<CommandOutcome> proposeAll(List<Command> commands) {
+        long size = 0;
+        for (Command command : commands) {
+            size += EntryCodec.sizeBytes(command);
+        }
         if (size > limits.entryBytesMax()) {
             throw new StoreException.TooLarge(
                     "the request takes %d bytes in the log; the limit is %d"
@@ -80,7 +88,7 @@ public final class Proposer implements AutoCloseable {
         }
         metrics.proposalBegan();
         try {
-            return await(submit(command, size));
+            return await(submit(commands, size));
         } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
             metrics.proposalFailed();
             throw e;
@@ -98,10 +106,10 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    private Call submit(Command command, long size) {
+    private Call submit(List<Command> commands, long size) {
         var call =
                 new Call(
-                        command,
+                        commands,
                         size,
                         System.nanoTime() + timeouts.request().toNanos(),
                         new CompletableFuture<>());
@@ -151,7 +159,7 @@ public final class Proposer implements AutoCloseable {
             Call call = waiting.remove();
             calls.add(call);
             size += call.sizeBytes();
-            commands.add(call.command());
+            commands.addAll(call.commands());
         }
         waitingBytes -= size;
         inFlight.add(++sequence);
@@ -212,8 +220,11 @@ public final class Proposer implements AutoCloseable {
     }
 
     private static void answer(Batch batch, List<CommandOutcome> outcomes) {
-        for (int i = 0; i < outcomes.size(); i++) {
-            batch.calls().get(i).answer().complete(outcomes.get(i));
+        int next = 0;
+        for (Call call : batch.calls()) {
+            int first = next;
+            next += call.commands().size();
+            call.answer().complete(outcomes.subList(first, next));
         }
     }
 
@@ -221,7 +232,7 @@ public final class Proposer implements AutoCloseable {
         batch.calls().forEach(call -> call.answer().completeExceptionally(failure));
     }
 
-    private CommandOutcome await(Call call) {
+    private List<CommandOutcome> await(Call call) {
         try {
             long left = call.deadlineNanos() - System.nanoTime() + VERDICT_NANOS;
             return Deadlines.limit(call.answer(), left).get();
