@@ -1,6 +1,7 @@
 package io.trireme.apiserver.registry;
 
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.api.status.StatusObject;
 import io.trireme.api.text.GoText;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
@@ -100,7 +101,7 @@ final class Verbs {
         }
         var form = ReplyForm.of(request, resource, verb.equals("watch"));
         return switch (verb) {
-            case "get" -> get(resource, request, info, form);
+            case "get" -> get(form.shown(resource), request, info, form);
             case "list" -> list(resource, request, info, form);
             case "watch" -> watch(resource, request, info, form);
             case "create" -> create(resource, request, info, user, form);
@@ -116,7 +117,7 @@ final class Verbs {
             throws InterruptedException {
         var options = ListOptions.of(request.query(), info, resource, false);
         return replies.list(
-                resource,
+                form.shown(resource),
                 form,
                 isBuffered(request)
                         ? listing.list(resource, options, BUFFERED_BYTES)
@@ -130,9 +131,12 @@ final class Verbs {
     private ApiReply watch(Resource resource, ApiRequest request, RequestInfo info, ReplyForm form)
             throws InterruptedException {
         var options = ListOptions.of(request.query(), info, resource, true);
+        // A field selector may name a field that only the converted object has.
+        var shown =
+                request.query().text("fieldSelector").isEmpty() ? form.shown(resource) : resource;
         return request.asksForWebSocket()
-                ? watching.overWebSocket(resource, options, form)
-                : watching.watch(resource, options, form);
+                ? watching.overWebSocket(shown, options, form)
+                : watching.watch(shown, options, form);
     }
 
     static WriteContext context(
@@ -267,7 +271,8 @@ final class Verbs {
                             resource.rules().applyDefaults(object);
                             return new Updating.Changed(object, false);
                         });
-        return replies.object(200, resource, form, updated.object(), context.warnings());
+        return replies.object(
+                200, form.shown(resource), form, updated.object(), context.warnings());
     }
 
     /** What lists merge by is not known of custom resources. */
@@ -353,7 +358,21 @@ final class Verbs {
             return replies.tree(
                     200, form, Replies.deleted(resource, deleted.object()), context.warnings());
         }
-        return replies.object(200, resource, form, deleted.object(), context.warnings());
+        try {
+            return replies.object(200, resource, form, deleted.object(), context.warnings());
+        } catch (ApiStatusException e) {
+            return deletedButNotConverted(e, context, form);
+        }
+    }
+
+    /** A delete needs no conversion; only its response does, and then shrinks to a Status. */
+    private ApiReply deletedButNotConverted(
+            ApiStatusException failure, WriteContext context, ReplyForm form) {
+        if (!Failures.isConversion(failure)) {
+            throw failure;
+        }
+        context.warnings().add(failure.status().message());
+        return replies.tree(200, form, StatusObject.success(200), context.warnings());
     }
 
     private static WriteContext deleteContext(
@@ -389,7 +408,13 @@ final class Verbs {
                 isBuffered(request)
                         ? page.objects().subList(0, page.countWithin(BUFFERED_BYTES))
                         : page.objects();
-        return replies.list(
-                resource, form, page.with(CollectionDeletion.readableAfterwards(resource, shown)));
+        try {
+            return replies.list(
+                    resource,
+                    form,
+                    page.with(CollectionDeletion.readableAfterwards(resource, shown)));
+        } catch (ApiStatusException e) {
+            return deletedButNotConverted(e, context, form);
+        }
     }
 }

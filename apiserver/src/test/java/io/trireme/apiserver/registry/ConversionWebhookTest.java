@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
+import java.util.List;
 
 /** Custom resources that a webhook converts, over real TLS on loopback. */
 final class ConversionWebhookTest {
@@ -20,6 +21,8 @@ final class ConversionWebhookTest {
             "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
     private static final String V1 = "/apis/shop.example.com/v1/namespaces/default/widgets";
     private static final String V2 = "/apis/shop.example.com/v2/namespaces/default/widgets";
+
+    private static final String DEAD = "{\"url\": \"https://127.0.0.1:1/convert\"}";
 
     private final ConversionDouble webhook = new ConversionDouble();
     private final TestRegistry registry = TestRegistry.open();
@@ -314,7 +317,7 @@ final class ConversionWebhookTest {
 
     @Test
     void webhookThatIsNotThereIsToldAndEndsNoWatchInSilence() throws Exception {
-        define("{\"url\": \"https://127.0.0.1:1/convert\"}");
+        define(DEAD);
         create("a");
         String message =
                 "conversion webhook for shop.example.com/v1, Kind=Widget failed: Post"
@@ -330,6 +333,62 @@ final class ConversionWebhookTest {
             assertEquals(message, event.at("/object/message").asString());
         }
         assertEquals(200, registry.get(V1 + "/a").status());
+    }
+
+    @Test
+    void objectsAreListedAsMetadataAndDeletedWithoutTheWebhook() throws Exception {
+        define(DEAD);
+        create("a");
+        create("b");
+        registry.patch("merge", V1 + "/b", "{\"metadata\":{\"finalizers\":[\"example.com/f\"]}}");
+
+        var list = registry.call("GET", V2, metadata("PartialObjectMetadataList"), "");
+        assertEquals("a", list.text("/items/0/metadata/name"), list.body());
+        var one = registry.call("GET", V2 + "/a", metadata("PartialObjectMetadata"), "");
+        assertEquals("a", one.text("/metadata/name"), one.body());
+        try (var watch = registry.watch(V2 + "?watch=1", metadata("PartialObjectMetadata"))) {
+            assertEquals(200, registry.call("DELETE", V2 + "/b", "").status());
+            assertEquals(200, registry.call("DELETE", V2, "").status());
+            assertEquals(
+                    List.of("ADDED", "ADDED", "MODIFIED", "DELETED"),
+                    watch.await(4).stream().map(event -> event.path("type").asString()).toList());
+        }
+    }
+
+    @Test
+    void onlyTheRemovalOfFinalizersGoesAheadWithoutTheWebhook() throws Exception {
+        define(DEAD);
+        create("a");
+        String finalizers = "{\"metadata\":{\"finalizers\":[%s]}%s}";
+        String first = "\"example.com/first\"";
+        registry.patch(
+                "merge", V1 + "/a", finalizers.formatted(first + ",\"example.com/second\"", ""));
+        registry.call("DELETE", V1 + "/a", "");
+        var headers =
+                metadata("PartialObjectMetadata")
+                        .and("Content-Type", "application/merge-patch+json");
+
+        for (String more :
+                List.of(
+                        finalizers.formatted(first, ",\"spec\":{\"color\":\"blue\"}"),
+                        finalizers.formatted("\"example.com/third\"", ""))) {
+            var rejected = registry.call("PATCH", V2 + "/a", headers, more);
+            assertTrue(rejected.text("/message").startsWith("conversion webhook"), rejected.body());
+        }
+        var released = registry.call("PATCH", V2 + "/a", headers, finalizers.formatted(first, ""));
+
+        assertEquals(200, released.status(), released.body());
+        var stored = registry.get(V1 + "/a").json();
+        assertEquals("[" + first + "]", stored.at("/metadata/finalizers").toString());
+        assertEquals("{\"color\":\"red\",\"size\":5}", stored.path("spec").toString());
+        assertEquals(
+                200,
+                registry.call("PATCH", V2 + "/a", headers, finalizers.formatted("", "")).status());
+        assertEquals(404, registry.get(V1 + "/a").status());
+    }
+
+    private static HttpHeaders metadata(String kind) {
+        return HttpHeaders.of("Accept", "application/json;as=" + kind + ";g=meta.k8s.io;v=v1");
     }
 
     @Test
@@ -357,7 +416,7 @@ final class ConversionWebhookTest {
 
     @Test
     void newConfigurationCountsForWatchesToo() throws Exception {
-        define("{\"url\": \"https://127.0.0.1:1/convert\"}");
+        define(DEAD);
         try (var watch = registry.watch(V2 + "?watch=1")) {
             var changed =
                     registry.patch(

@@ -18,18 +18,26 @@ public final class MetadataTransport implements ApiTransport {
 
     private final ApiTransport next;
 
-    private MetadataTransport(ApiTransport next) {
+    private final String accept;
+
+    private MetadataTransport(ApiTransport next, String accept) {
         this.next = next;
+        this.accept = accept;
     }
 
     /** A client for lists and watches of metadata. */
     public static ApiClient over(ApiClient client) {
-        return client.through(MetadataTransport::new);
+        return client.through(next -> new MetadataTransport(next, LIST));
+    }
+
+    /** A client for gets and patches of single objects' metadata. */
+    public static ApiClient overObjects(ApiClient client) {
+        return client.through(next -> new MetadataTransport(next, OBJECT));
     }
 
     @Override
     public ApiResponse call(ApiCall call) throws InterruptedException {
-        return next.call(withAccept(call, LIST));
+        return next.call(withAccept(call, accept));
     }
 
     @Override
@@ -39,7 +47,8 @@ public final class MetadataTransport implements ApiTransport {
 
     private static ApiCall withAccept(ApiCall call, String accept) {
         boolean discovery = call.headers().getOrDefault("accept", "").contains("as=");
-        return call.method().equals("GET") && !discovery ? call.withHeader("accept", accept) : call;
+        boolean returnsObjects = call.method().equals("GET") || call.method().equals("PATCH");
+        return returnsObjects && !discovery ? call.withHeader("accept", accept) : call;
     }
 
     @Override

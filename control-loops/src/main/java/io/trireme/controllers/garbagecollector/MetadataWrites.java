@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import io.trireme.client.ApiClient;
 import io.trireme.client.DeleteOptions;
 import io.trireme.client.ResourceClient;
+import io.trireme.controllers.cache.MetadataTransport;
 import io.trireme.controllers.workload.Finalizers;
 import io.trireme.controllers.workload.MetadataLists;
 
@@ -20,7 +21,7 @@ final class MetadataWrites {
     private final ApiClient client;
 
     MetadataWrites(ApiClient client) {
-        this.client = client;
+        this.client = MetadataTransport.overObjects(client);
     }
 
     /** The metadata as the server has it; empty if the object is gone, if only for a new one. */

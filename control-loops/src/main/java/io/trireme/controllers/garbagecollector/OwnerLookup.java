@@ -7,6 +7,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.ObjectKey;
 import io.trireme.controllers.cache.MetadataCaches;
 import io.trireme.controllers.cache.MetadataCaches.Cached;
+import io.trireme.controllers.cache.MetadataTransport;
 import io.trireme.controllers.discovery.ServedResource;
 import io.trireme.controllers.garbagecollector.DependentPlan.OwnerState;
 
@@ -33,7 +34,7 @@ final class OwnerLookup {
     private final Set<Place> absent = Absences.remembered();
 
     OwnerLookup(ApiClient client, MetadataCaches caches, Set<GoneOwner> gone) {
-        this.client = client;
+        this.client = MetadataTransport.overObjects(client);
         this.caches = caches;
         this.gone = gone;
     }

@@ -99,7 +99,6 @@ final class WebhookConversion implements VersionConverter {
     }
 
     private static ApiStatusException failed(ObjectNode object, String why) {
-        return Failures.plain(
-                "conversion webhook for " + ConversionReview.kindOf(object) + " " + why);
+        return Failures.conversion(ConversionReview.kindOf(object), why);
     }
 }

@@ -16,6 +16,8 @@ public final class Failures {
             "the object has been modified; please apply your changes to the latest version and try"
                     + " again";
 
+    private static final String CONVERSION = "conversion webhook for ";
+
     private Failures() {}
 
     public static ApiStatusException badRequest(String message) {
@@ -48,6 +50,15 @@ public final class Failures {
     /** A failure that Kubernetes answers with a bare message and no reason. */
     public static ApiStatusException plain(String message) {
         return new ApiStatusException(new ApiStatus(500, "", message, Optional.empty()));
+    }
+
+    /** 500: the conversion webhook of a custom resource failed. */
+    public static ApiStatusException conversion(String kind, String why) {
+        return plain(CONVERSION + kind + " " + why);
+    }
+
+    public static boolean isConversion(ApiStatusException failure) {
+        return failure.status().code() == 500 && failure.status().message().startsWith(CONVERSION);
     }
 
     /** 501: nothing here can do what the request asks for. */

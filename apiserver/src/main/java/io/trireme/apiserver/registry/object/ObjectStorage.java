@@ -11,7 +11,9 @@ import io.trireme.store.Operation;
 import io.trireme.store.PutOptions;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
+import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
+import io.trireme.store.TransactionOutcome;
 import io.trireme.store.TransactionOutcome.OperationResult;
 
 import org.slf4j.Logger;
@@ -20,6 +22,7 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Reads and conditional writes of single objects. */
 public final class ObjectStorage {
@@ -59,15 +62,24 @@ public final class ObjectStorage {
         record Taken() implements Outcome {}
     }
 
-    /** Creates (expected zero) or replaces an object. */
+    /**
+     * Creates (expected zero) or replaces an object.
+     *
+     * @param overQuota whether the write may go ahead in a full store; asked only then
+     */
     public Outcome put(
-            Bytes key, Revision expected, byte[] json, Attached attached, Optional<Fence> f) {
+            Bytes key,
+            Revision expected,
+            byte[] json,
+            Attached attached,
+            Optional<Fence> f,
+            BooleanSupplier overQuota) {
         if (json.length > OBJECT_BYTES_MAX) {
             throw Failures.tooLarge(OBJECT_BYTES_MAX);
         }
         var lease = attached.life().map(SharedLease::next).orElse(LeaseId.NONE);
         var put = new Operation.Put(key, Bytes.wrap(json), PutOptions.leased(lease));
-        var outcome = commit(key, expected, put, attached, f);
+        var outcome = commit(key, expected, put, attached, f, overQuota);
         if (outcome instanceof Outcome.Taken) {
             // The next attempt gets another, in case this one was revoked.
             attached.life().ifPresent(life -> life.lost(lease));
@@ -76,7 +88,13 @@ public final class ObjectStorage {
     }
 
     public Outcome delete(Bytes key, Revision expected, Attached attached, Optional<Fence> fence) {
-        return commit(key, expected, new Operation.Delete(KeyRange.single(key)), attached, fence);
+        return commit(
+                key,
+                expected,
+                new Operation.Delete(KeyRange.single(key)),
+                attached,
+                fence,
+                () -> true);
     }
 
     private Outcome commit(
@@ -84,7 +102,8 @@ public final class ObjectStorage {
             Revision expected,
             Operation main,
             Attached attached,
-            Optional<Fence> fence) {
+            Optional<Fence> fence,
+            BooleanSupplier overQuota) {
         var compares = new ArrayList<Compare>();
         compares.add(new Compare.ModRevision(key, expected));
         fence.ifPresent(f -> compares.add(f.compare()));
@@ -95,7 +114,7 @@ public final class ObjectStorage {
         var otherwise = new ArrayList<Operation>();
         otherwise.add(new Operation.Get(KeyRange.single(key), 1));
         fence.ifPresent(f -> otherwise.add(new Operation.Get(KeyRange.single(f.key()), 1)));
-        var outcome = store.commit(new Transaction(compares, then, otherwise));
+        var outcome = commit(new Transaction(compares, then, otherwise), overQuota);
         if (outcome.refusal().isPresent()) {
             return new Outcome.Taken();
         }
@@ -110,6 +129,17 @@ public final class ObjectStorage {
         return revisionOf(outcome.results().getFirst()).equals(expected)
                 ? new Outcome.Taken()
                 : new Outcome.Raced();
+    }
+
+    private TransactionOutcome commit(Transaction transaction, BooleanSupplier overQuota) {
+        try {
+            return store.commit(transaction);
+        } catch (StoreException.NoSpace e) {
+            if (!overQuota.getAsBoolean()) {
+                throw e;
+            }
+            return store.commitOverQuota(transaction);
+        }
     }
 
     /** Which leader made which revision is known nowhere else. */

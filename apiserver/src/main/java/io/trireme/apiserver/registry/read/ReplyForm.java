@@ -9,6 +9,7 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.PrettyPrint;
 import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.registry.object.Failures;
+import io.trireme.apiserver.registry.object.ObjectView;
 import io.trireme.apiserver.registry.object.Resource;
 
 import java.util.List;
@@ -106,6 +107,17 @@ public record ReplyForm(
             }
         }
         throw notAcceptable(known, watch);
+    }
+
+    /**
+     * The resource as a response in this form shows it. Bare metadata is the same in all versions
+     * and is served as stored, so that cleanup by controllers does not depend on a conversion
+     * webhook.
+     */
+    public Resource shown(Resource resource) {
+        return shape == Shape.METADATA && resource.view().remote()
+                ? resource.withView(ObjectView.IDENTITY)
+                : resource;
     }
 
     /** The version that a Table or bare metadata names. */

@@ -194,7 +194,12 @@ public final class Creation {
             byte[] json = Trees.stored(object);
             var unchanged = parents.unchanged(context, name, attempt > 0);
             switch (storage.put(
-                    key, Revision.ZERO, json, attached.and(unchanged), context.fence())) {
+                    key,
+                    Revision.ZERO,
+                    json,
+                    attached.and(unchanged),
+                    context.fence(),
+                    () -> OverQuotaWrites.allowsCreate(context, json))) {
                 case ObjectStorage.Outcome.Committed(var revision) -> {
                     return Optional.of(StoredObject.of(json, revision));
                 }

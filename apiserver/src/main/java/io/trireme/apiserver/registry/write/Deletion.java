@@ -284,14 +284,14 @@ public final class Deletion {
                 : new Step.Write<>(() -> remove(context, look, object));
     }
 
-    /** Empty: another write came between. */
+    /** Works in a full store too. Empty: another write came between. */
     private Optional<StoredObject> mark(
             WriteContext context, StoredObject look, ObjectNode before, ObjectNode after) {
         byte[] json = Trees.stored(after);
         var key = context.resource().key(context.namespace(), context.name());
         var attached =
                 context.resource().effects().of(Optional.of(before), Optional.of(after), false);
-        return storage.put(key, look.revision(), json, attached, context.fence())
+        return storage.put(key, look.revision(), json, attached, context.fence(), () -> true)
                         instanceof ObjectStorage.Outcome.Committed(Revision revision)
                 ? Optional.of(StoredObject.of(json, revision))
                 : Optional.empty();

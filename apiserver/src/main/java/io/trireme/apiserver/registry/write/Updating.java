@@ -109,6 +109,21 @@ public final class Updating {
 
     private Step<Updated> plan(WriteContext context, Kind kind, Change change, StoredObject live)
             throws InterruptedException {
+        try {
+            return planConverted(context, kind, change, live);
+        } catch (ApiStatusException e) {
+            if (kind != Kind.MAIN || !Failures.isConversion(e)) {
+                throw e;
+            }
+            var released =
+                    UnconvertedRelease.plan(context, change, live, admission).orElseThrow(() -> e);
+            return write(context, live, live.tree(), released, released);
+        }
+    }
+
+    private Step<Updated> planConverted(
+            WriteContext context, Kind kind, Change change, StoredObject live)
+            throws InterruptedException {
         var resource = context.resource();
         var before = resource.view().served(live.tree());
         var changed = change.apply(before);
@@ -121,7 +136,20 @@ public final class Updating {
         }
         keepSystemFields(object, before);
         var after = finish(context, kind, changed, before);
-        var stored = resource.view().stored(after);
+        return write(context, live, before, after, resource.view().stored(after));
+    }
+
+    /**
+     * @param stored {@code after} in its stored form
+     */
+    private Step<Updated> write(
+            WriteContext context,
+            StoredObject live,
+            ObjectNode before,
+            ObjectNode after,
+            ObjectNode stored)
+            throws InterruptedException {
+        var resource = context.resource();
         if (mayVanish(resource, before, after)) {
             return deletion(context, live, before, stored);
         }
@@ -144,7 +172,13 @@ public final class Updating {
     private Optional<Updated> put(
             WriteContext context, StoredObject live, byte[] json, Attached attached) {
         var key = context.resource().key(context.namespace(), context.name());
-        return switch (storage.put(key, live.revision(), json, attached, context.fence())) {
+        return switch (storage.put(
+                key,
+                live.revision(),
+                json,
+                attached,
+                context.fence(),
+                () -> OverQuotaWrites.allowsUpdate(context, live, json))) {
             case ObjectStorage.Outcome.Committed(var revision) ->
                     Optional.of(new Updated(StoredObject.of(json, revision), false));
             case ObjectStorage.Outcome.Raced _, ObjectStorage.Outcome.Taken _ -> Optional.empty();
