@@ -3,6 +3,9 @@ package io.trireme.apiserver.registry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.store.Revision;
+import io.trireme.store.StoreStatus;
+import io.trireme.store.memory.ForwardingStore;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.awaitility.Awaitility;
@@ -32,6 +35,66 @@ final class WatchTest {
                         var watch = after.watch(MAPS + "?watch=1&resourceVersion=" + from)) {
                     assertEquals("b", name(watch.await(1).getFirst()));
                 }
+            }
+        }
+    }
+
+    @Test
+    void watchOfARecentlyDefinedResourceResumesOverARestart() throws Exception {
+        String things = "/apis/example.org/v1/things";
+        String thing =
+                "{\"apiVersion\":\"example.org/v1\",\"kind\":\"Thing\",\"metadata\":{\"name\":\"%s\"}}";
+        try (var before = TestRegistry.open()) {
+            before.call(
+                    "POST",
+                    "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
+                    """
+                    {"metadata":{"name":"things.example.org"},"spec":{"group":"example.org",
+                    "scope":"Cluster","names":{"plural":"things","kind":"Thing"},
+                    "versions":[{"name":"v1","served":true,"storage":true,
+                    "schema":{"openAPIV3Schema":{"type":"object"}}}]}}""");
+            before.catchUp();
+            String from =
+                    before.call("POST", things, thing.formatted("a"))
+                            .text("/metadata/resourceVersion");
+            before.call("POST", things, thing.formatted("b"));
+
+            try (var after = before.restarted();
+                    var watch = after.watch(things + "?watch=1&resourceVersion=" + from)) {
+                assertEquals("b", name(watch.await(1).getFirst()));
+            }
+        }
+    }
+
+    /** Until it has replayed its log, a member that was killed reports an old compact revision. */
+    @Test
+    void watchResumesOverACrashThatFollowedACompaction() throws Exception {
+        var store = new InMemoryStore();
+        try (var before = TestRegistry.over(store)) {
+            StoreStatus old = store.status();
+            String from = create(before, "a").text("/metadata/resourceVersion");
+            store.compact(store.currentRevision());
+            create(before, "b");
+            before.api.close();
+            var replaying =
+                    new ForwardingStore(store) {
+                        private volatile boolean replayed;
+
+                        @Override
+                        public StoreStatus status() {
+                            return replayed ? super.status() : old;
+                        }
+
+                        @Override
+                        public Revision currentRevision() {
+                            replayed = true;
+                            return super.currentRevision();
+                        }
+                    };
+
+            try (var after = TestRegistry.over(replaying);
+                    var watch = after.watch(MAPS + "?watch=1&resourceVersion=" + from)) {
+                assertEquals("b", name(watch.await(1).getFirst()));
             }
         }
     }

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -200,8 +201,9 @@ public final class CacheFeed implements AutoCloseable {
 
     /** Reads everything as of a recent revision, then follows the store until its watch ends. */
     private void loadAndFollow() throws InterruptedException {
-        floor = max(floor, store.status().compactionFloor());
         var current = store.currentRevision();
+        // Read second: after a crash the store's status is old until it has replayed its log.
+        floor = max(floor, store.status().compactionFloor());
         // Caches that were whole once must never show an older state under a newer revision.
         boolean withHistory = !loaded() && compactedWatches < HISTORY_ATTEMPTS_MAX;
         long wanted = Math.max(floor.value(), current.value() - (withHistory ? HISTORY_MAX : 0));
@@ -252,7 +254,11 @@ public final class CacheFeed implements AutoCloseable {
         while (true) {
             switch (opened.poll(nextFill().isPresent() ? Duration.ZERO : POLL_LIMIT)) {
                 case Watch.Events(var events, var upTo) -> {
-                    dispatch(events);
+                    if (fills.isEmpty() && !loaded()) {
+                        replay(events);
+                    } else {
+                        dispatch(events);
+                    }
                     position = max(position, upTo);
                     fill(FILL_STEP_BYTES);
                     memory.recount(all, fills.values());
@@ -276,6 +282,27 @@ public final class CacheFeed implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /**
+     * Dispatches history. A cache that one of the events adds is filled as of before all of them,
+     * so that it has their history too, and watches of a recently defined resource resume.
+     */
+    private void replay(List<WatchEvent> events) {
+        var ofFixedCache =
+                events.stream()
+                        .collect(
+                                Collectors.partitioningBy(
+                                        event ->
+                                                StorageKeys.split(event.key())
+                                                        .filter(
+                                                                split ->
+                                                                        cachesByPrefix.containsKey(
+                                                                                split.prefix()))
+                                                        .isPresent()));
+        dispatch(ofFixedCache.get(true));
+        fill(Long.MAX_VALUE);
+        dispatch(ofFixedCache.get(false));
     }
 
     private void dispatch(List<WatchEvent> events) {
