@@ -1,7 +1,6 @@
 package io.trireme.deploy.embedded;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,10 +21,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 
 /** Whatever was stored can be deleted: in a full store, and past a dead conversion webhook. */
 final class DeletionIT {
+    private static final int QUOTA_BYTES = 16 << 20;
+    private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String DEFINITIONS =
             "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
     private static final String NAMESPACES = "/api/v1/namespaces";
@@ -39,7 +41,7 @@ final class DeletionIT {
 
     @BeforeAll
     static void open() throws Exception {
-        kubernetes = EmbeddedControlPlane.open(List.of("--quota-backend-bytes=16MiB"));
+        kubernetes = EmbeddedControlPlane.open(List.of("--quota-backend-bytes=" + QUOTA_BYTES));
         var tls = TlsContexts.mutual(kubernetes.ca(), kubernetes.certificate(), kubernetes.key());
         transport = new HttpTransport(HttpTransportConfig.of(List.of(kubernetes.address()), tls));
     }
@@ -117,14 +119,22 @@ final class DeletionIT {
                 .formatted(group, name, text);
     }
 
-    /** Creates large reports until the store rejects one. */
+    /**
+     * The history of an earlier test may raise the alarm for a moment; the reports must keep it up.
+     */
     private static void fill(String reports) throws InterruptedException {
         String group = reports.split("[/.]", -1)[2];
-        int status = 201;
-        for (int i = 0; status == 201 && i < 100; i++) {
-            status = call("POST", reports, report(group, "r" + i, "r".repeat(400_000))).status();
+        String text = "r".repeat(QUOTA_BYTES / 40);
+        for (int i = 0; i < 38; i++) {
+            String report = report(group, "r" + i, text);
+            await().pollDelay(Duration.ZERO)
+                    .atMost(LIMIT)
+                    .until(() -> call("POST", reports, report).success());
         }
-        assertEquals(507, status);
+        eventually(
+                () ->
+                        call("POST", reports, report(group, "r" + UUID.randomUUID(), text)).status()
+                                == 507);
         assertFalse(isWritable());
     }
 
@@ -141,7 +151,7 @@ final class DeletionIT {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(90)).until(condition);
+        await().atMost(LIMIT).until(condition);
     }
 
     private static String text(String path, String pointer) throws InterruptedException {
