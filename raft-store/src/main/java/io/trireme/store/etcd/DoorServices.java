@@ -22,7 +22,7 @@ final class DoorServices {
         this.config = config;
         this.recent = new RecentStatus(store, System::nanoTime);
         this.headers = new Headers(store, config.clusterId(), recent);
-        this.tokens = new Tokens(clock);
+        this.tokens = new Tokens(clock, System::nanoTime);
         this.access = new Access(store, tokens);
     }
 

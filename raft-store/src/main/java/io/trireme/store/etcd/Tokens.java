@@ -14,9 +14,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -28,8 +28,9 @@ import javax.crypto.spec.SecretKeySpec;
  * with its own. It ends at once when its user or their password is another, or users no longer
  * count.
  *
- * <p>Times are those of the members' clocks, so a token may live as much longer or shorter as they
- * differ.
+ * <p>A member times the tokens that it issued or has seen by its monotonic clock. Only the first
+ * use of another member's token is checked against the wall clock, which is all that two machines
+ * share.
  */
 final class Tokens {
     static final Duration LIFETIME = Duration.ofMinutes(5);
@@ -42,11 +43,13 @@ final class Tokens {
     private static final int NUMBERS_BYTES = 2 * Long.BYTES;
 
     private final InstantSource clock;
+    private final LongSupplier nanoTime;
 
     /** By token, the one used longest ago first; guarded by itself. */
-    private final LinkedHashMap<String, Instant> uses = new LinkedHashMap<>();
+    private final LinkedHashMap<String, Long> uses = new LinkedHashMap<>();
 
-    Tokens(InstantSource clock) {
+    Tokens(InstantSource clock, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.clock = clock;
     }
 
@@ -63,7 +66,9 @@ final class Tokens {
                 ENCODER.encodeToString(user.name().getBytes(StandardCharsets.UTF_8))
                         + '.'
                         + ENCODER.encodeToString(numbers);
-        return signed + '.' + ENCODER.encodeToString(signature(signed, key));
+        String token = signed + '.' + ENCODER.encodeToString(signature(signed, key));
+        remember(token, nanoTime.getAsLong());
+        return token;
     }
 
     /** Who shows a token; nobody if it proves nothing, or nothing any more. */
@@ -109,20 +114,26 @@ final class Tokens {
 
     /** Notes a use of a token, unless its time is over. */
     private boolean use(String token, Instant made) {
-        Instant now = clock.instant();
+        long now = nanoTime.getAsLong();
         synchronized (uses) {
-            Instant used = uses.remove(token);
-            Instant last = used == null || used.isBefore(made) ? made : used;
-            if (last.plus(LIFETIME).isBefore(now)) {
+            Long used = uses.get(token);
+            if (used == null
+                    ? made.plus(LIFETIME).isBefore(clock.instant())
+                    : now - used > LIFETIME.toNanos()) {
                 return false;
             }
-            uses.put(token, now);
-            Map.Entry<String, Instant> oldest = uses.firstEntry();
-            while (uses.size() > USES_MAX || oldest.getValue().plus(LIFETIME).isBefore(now)) {
-                uses.pollFirstEntry();
-                oldest = uses.firstEntry();
-            }
+            remember(token, now);
             return true;
+        }
+    }
+
+    /** Expired tokens are remembered too, so that a clock that is set back does not revive them. */
+    private void remember(String token, long nowNanos) {
+        synchronized (uses) {
+            uses.putLast(token, nowNanos);
+            if (uses.size() > USES_MAX) {
+                uses.pollFirstEntry();
+            }
         }
     }
 

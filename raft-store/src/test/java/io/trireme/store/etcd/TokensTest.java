@@ -27,7 +27,13 @@ class TokensTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private Instant now = Instant.parse("2026-11-27T08:00:00Z");
-    private final Tokens tokens = new Tokens(() -> now);
+    private Duration step = Duration.ZERO;
+    private final Tokens tokens = member();
+
+    private Tokens member() {
+        return new Tokens(
+                () -> now.plus(step), () -> Duration.between(Instant.EPOCH, now).toNanos());
+    }
 
     private static AuthState state(boolean enabled, Bytes key, AuthUser user) {
         return new AuthState(
@@ -46,7 +52,7 @@ class TokensTest {
     void anyMemberWithTheKeyTakesAToken() {
         String token = tokens.make(USER, KEY);
         assertEquals(CALLER, caller(token));
-        assertEquals(CALLER, new Tokens(() -> now).caller(token, state(true, KEY, USER)));
+        assertEquals(CALLER, member().caller(token, state(true, KEY, USER)));
     }
 
     @Test
@@ -57,8 +63,21 @@ class TokensTest {
         now = now.plus(Tokens.LIFETIME).minus(MINUTE);
         assertEquals(CALLER, caller(token));
         // Another member knows nothing of these uses.
-        assertEquals(Optional.empty(), new Tokens(() -> now).caller(token, state(true, KEY, USER)));
+        assertEquals(Optional.empty(), member().caller(token, state(true, KEY, USER)));
         now = now.plus(Tokens.LIFETIME).plus(MINUTE);
+        assertEquals(Optional.empty(), caller(token));
+        assertEquals(Optional.empty(), caller(token));
+    }
+
+    @Test
+    void aStepOfTheWallClockNeitherExpiresNorRevivesAToken() {
+        String token = tokens.make(USER, KEY);
+
+        step = Duration.ofHours(1);
+        assertEquals(CALLER, caller(token));
+        step = Duration.ofHours(-1);
+        now = now.plus(Tokens.LIFETIME).plus(MINUTE);
+
         assertEquals(Optional.empty(), caller(token));
         assertEquals(Optional.empty(), caller(token));
     }
