@@ -2,6 +2,7 @@ package io.trireme.apiserver.registry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.apiserver.registry.cache.CachedObject;
 import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.Resource;
@@ -9,6 +10,7 @@ import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.write.Chore;
 import io.trireme.apiserver.registry.write.Deletion;
 import io.trireme.apiserver.registry.write.SystemObjects;
+import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
 
@@ -17,7 +19,9 @@ import tools.jackson.databind.node.ObjectNode;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps the Lease in {@code kube-system} by which everybody sees that this API server lives
@@ -43,7 +47,13 @@ final class IdentityLease implements Chore {
     private final RegistryConfig.Identity server;
     private final Clock clock;
     private final String holder;
-    private Instant due = Instant.MIN;
+    private long dueNanos;
+
+    /** The servers' Leases as of the last round, by name. */
+    private Map<String, Sighting> sightings = Map.of();
+
+    /** A Lease expires at that time unless it changes. */
+    private record Sighting(Revision revision, long expiresNanos) {}
 
     IdentityLease(
             Store store,
@@ -58,6 +68,7 @@ final class IdentityLease implements Chore {
         this.deletion = deletion;
         this.server = server;
         this.clock = clock;
+        dueNanos = clock.nanoTime();
         holder = name(server.name()) + "_" + clock.uid();
     }
 
@@ -87,24 +98,46 @@ final class IdentityLease implements Chore {
 
     @Override
     public void round() throws InterruptedException {
-        var now = clock.now();
-        if (now.isBefore(due)) {
+        long now = clock.nanoTime();
+        if (now - dueNanos < 0) {
             return;
         }
         objects.keep(
                 SystemObjects.object(
                         "coordination.k8s.io/v1", "Lease", NAMESPACE, name(server.name())),
                 this::renew);
-        if (store.status().role() == StoreStatus.Role.LEADER) {
-            for (var lease : leases.cache().snapshot().namespace(NAMESPACE)) {
-                if (SERVER.equals(lease.labels().get(LABEL))
-                        && LeaseEnd.of(StoredObject.of(lease).tree()).isBefore(now)) {
+        deleteExpired(now);
+        dueNanos = now + RENEWAL.toNanos();
+    }
+
+    private void deleteExpired(long now) throws InterruptedException {
+        boolean leads = store.status().role() == StoreStatus.Role.LEADER;
+        var seen = new HashMap<String, Sighting>();
+        for (var lease : leases.cache().snapshot().namespace(NAMESPACE)) {
+            if (SERVER.equals(lease.labels().get(LABEL))) {
+                var sighting = sighting(lease, now);
+                seen.put(lease.name(), sighting);
+                if (leads && now - sighting.expiresNanos() >= 0) {
                     // Unless its server is back and has renewed it meanwhile.
                     deletion.deleteSeen(leases, lease);
                 }
             }
         }
-        due = now.plus(RENEWAL);
+        sightings = seen;
+    }
+
+    /** Only a Lease that is older than this process is aged by its renewTime, and only once. */
+    private Sighting sighting(CachedObject lease, long now) {
+        var before = sightings.get(lease.name());
+        if (before != null && before.revision().equals(lease.revision())) {
+            return before;
+        }
+        long left = LENGTH.toSeconds();
+        if (sightings.isEmpty()) {
+            var end = LeaseEnd.of(StoredObject.of(lease).tree());
+            left = Math.clamp(Duration.between(clock.now(), end).toSeconds(), 0, left);
+        }
+        return new Sighting(lease.revision(), now + TimeUnit.SECONDS.toNanos(left));
     }
 
     private void renew(ObjectNode lease) {

@@ -25,7 +25,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +64,7 @@ final class RemoteApiChecks implements Chore {
     /**
      * @param cause what the answer depends on besides the network
      */
-    private record Passed(String cause, Instant at) {}
+    private record Passed(String cause, long atNanos) {}
 
     /** A condition without its time. */
     private record Finding(String status, String reason, String message) {}
@@ -193,11 +192,11 @@ final class RemoteApiChecks implements Chore {
 
     private Finding asked(RemoteApi api, String cause) throws InterruptedException {
         var before = before(api.name());
-        var now = clock.now();
+        long now = clock.nanoTime();
         boolean known =
                 before.isPresent()
                         && before.get().cause().equals(cause)
-                        && now.isBefore(before.get().at().plus(PAUSE));
+                        && now - before.get().atNanos() < PAUSE.toNanos();
         String why = known ? "" : refusal(api);
         if (!why.isEmpty()) {
             forget(api.name());

@@ -68,6 +68,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -106,13 +107,14 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
             Collection<ResourceDefinition> definitions,
             SchemaCatalog schemas,
             InstantSource time,
+            LongSupplier nanoTime,
             RandomGenerator random,
             MetricRegistry metrics,
             long heapBytes) {
         var memory = new CacheMemory(store, heapBytes);
         HeapQuota.register(memory, metrics);
         var replyMemory = new ReplyMemory(heapBytes, metrics);
-        var clock = new Clock(time, random);
+        var clock = new Clock(time, nanoTime, random);
         var refused = metrics.counter("trireme_fenced_writes_refused_total");
         var storage = new ObjectStorage(store, refused::inc);
         var ownership = new Ownership(clock);
@@ -242,24 +244,34 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
                 definitions,
                 schemas,
                 time,
+                System::nanoTime,
                 random,
                 metrics,
                 Runtime.getRuntime().maxMemory());
     }
 
-    /** As above, with the memory budgets of a heap of this size. */
+    /** As above, with this monotonic clock and the memory budgets of a heap of this size. */
     static ResourceApi open(
             RegistryConfig config,
             Store store,
             Collection<ResourceDefinition> definitions,
             SchemaCatalog schemas,
             InstantSource time,
+            LongSupplier nanoTime,
             RandomGenerator random,
             MetricRegistry metrics,
             long heapBytes) {
         var api =
                 new ResourceApi(
-                        config, store, definitions, schemas, time, random, metrics, heapBytes);
+                        config,
+                        store,
+                        definitions,
+                        schemas,
+                        time,
+                        nanoTime,
+                        random,
+                        metrics,
+                        heapBytes);
         api.feed.start();
         api.upkeep.start();
         return api;

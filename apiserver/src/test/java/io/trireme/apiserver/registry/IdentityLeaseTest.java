@@ -1,6 +1,8 @@
 package io.trireme.apiserver.registry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -8,6 +10,8 @@ import io.trireme.api.codec.Json;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import tools.jackson.databind.JsonNode;
 
@@ -69,6 +73,33 @@ final class IdentityLeaseTest {
                 }
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-24, 24})
+    void aStepOfTheWallClockNeitherStopsRenewalsNorExpiresLeases(int hours) throws Exception {
+        try (var registry = TestRegistry.over(new InMemoryStore(), CONFIG)) {
+            String own = LEASES + "/" + IdentityLease.name("server-1");
+            create(registry, "other", "apiserver.kubernetes.io/identity", "03:04:00");
+            roundAfter(registry, Duration.ofSeconds(10));
+            roundAfter(registry, Duration.ofSeconds(10));
+            String renewed = registry.get(own).text("/spec/renewTime");
+
+            registry.stepWallClock(Duration.ofHours(hours));
+            roundAfter(registry, Duration.ofSeconds(10));
+
+            assertNotEquals(renewed, registry.get(own).text("/spec/renewTime"));
+            assertEquals(200, registry.get(LEASES + "/other").status());
+            roundAfter(registry, Duration.ofHours(1));
+            assertEquals(404, registry.get(LEASES + "/other").status());
+        }
+    }
+
+    private static void roundAfter(TestRegistry registry, Duration time)
+            throws InterruptedException {
+        registry.catchUp();
+        registry.pass(time);
+        assertTrue(registry.api.roundNow(Duration.ofSeconds(20)));
     }
 
     private static void create(TestRegistry registry, String name, String label, String renewed)

@@ -367,5 +367,20 @@ final class ServiceAllocationTest {
         assertTrue(!isThere(first, orphan));
         // Its Service may still come; the clock of this test stands still.
         assertEquals(200, first.get(ADDRESSES + "/10.0.0.50").status());
+
+        second.stepWallClock(Duration.ofHours(1));
+        repairAgain(second);
+        assertEquals(200, first.get(ADDRESSES + "/10.0.0.50").status());
+        second.stepWallClock(Duration.ofHours(-2));
+        second.pass(Duration.ofMinutes(1));
+        repairAgain(second);
+        assertEquals(404, first.get(ADDRESSES + "/10.0.0.50").status());
+    }
+
+    /** One round in twelve repairs. */
+    private static void repairAgain(TestRegistry registry) throws InterruptedException {
+        for (int round = 0; round < 12; round++) {
+            assertTrue(registry.api.addressRoundNow(LIMIT));
+        }
     }
 }

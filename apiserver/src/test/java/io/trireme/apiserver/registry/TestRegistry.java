@@ -79,6 +79,7 @@ public final class TestRegistry implements AutoCloseable {
     private final Store store;
     private final InstantSource clock;
     private volatile Duration passed = Duration.ZERO;
+    private volatile Duration stepped = Duration.ZERO;
     private Optional<RegistryWire> wire = Optional.empty();
 
     /** The checks of what {@link BootstrapRoles} brought in. */
@@ -90,7 +91,7 @@ public final class TestRegistry implements AutoCloseable {
 
     private TestRegistry(Store store, RegistryConfig config, InstantSource clock, long heapBytes) {
         this.store = store;
-        this.clock = () -> clock.instant().plus(passed);
+        this.clock = () -> clock.instant().plus(passed).plus(stepped);
         api =
                 ResourceApi.open(
                         config,
@@ -98,6 +99,7 @@ public final class TestRegistry implements AutoCloseable {
                         BuiltInKinds.definitions(),
                         SchemaCatalog.builtIn(),
                         this.clock,
+                        () -> Duration.between(NOW, clock.instant().plus(passed)).toNanos(),
                         new Random(7),
                         metrics,
                         heapBytes);
@@ -220,7 +222,16 @@ public final class TestRegistry implements AutoCloseable {
 
     /** A clock that stands still goes on by this only. */
     void passSecond() {
-        passed = passed.plusSeconds(1);
+        pass(Duration.ofSeconds(1));
+    }
+
+    void pass(Duration time) {
+        passed = passed.plus(time);
+    }
+
+    /** Sets the wall clock forward or back while no time passes. */
+    void stepWallClock(Duration step) {
+        stepped = stepped.plus(step);
     }
 
     Store store() {

@@ -8,6 +8,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /** Time and chance, as objects show them. */
@@ -19,14 +20,22 @@ public final class Clock {
     private static final int NAME_LENGTH_MAX = 63;
 
     private final InstantSource time;
+    private final LongSupplier nanoTime;
     private final RandomGenerator random;
     private final SecondText present = new SecondText(Clock::seconds);
 
-    public Clock(InstantSource time, RandomGenerator random) {
+    public Clock(InstantSource time, LongSupplier nanoTime, RandomGenerator random) {
         this.time = time;
+        this.nanoTime = nanoTime;
         this.random = random;
     }
 
+    /** Monotonic time, for every timeout and pause; only differences have a meaning. */
+    public long nanoTime() {
+        return nanoTime.getAsLong();
+    }
+
+    /** Wall-clock time, for timestamps; it may step in either direction. */
     public Instant now() {
         return time.instant();
     }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.apiserver.registry.cache.CachedObject;
 import io.trireme.apiserver.registry.object.Clock;
-import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.read.Listing;
@@ -25,9 +24,10 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -60,6 +60,11 @@ final class AllocationRepair implements Chore {
     private final Listing listing;
     private final Clock clock;
     private int rounds;
+
+    /**
+     * When each IPAddress that lacks its Service was first seen so, by the revision that wrote it.
+     */
+    private Map<Revision, Long> orphanedNanos = Map.of();
 
     /** What was told already; bounded by what there is of each. */
     private final Set<String> told = new TreeSet<>();
@@ -200,15 +205,22 @@ final class AllocationRepair implements Chore {
 
     /** Deletes IPAddresses that name a Service which does not have them. */
     private void withdraw(SortedMap<String, Seen> seen) {
+        long now = clock.nanoTime();
+        var before = orphanedNanos;
+        orphanedNanos = new HashMap<>();
         for (var cached : published.resource().cache().snapshot().objects()) {
             var tree = StoredObject.of(cached).tree();
             var owner = PublishedAddresses.owner(tree);
-            var made = Instant.parse(ObjectMeta.text(tree, "creationTimestamp"));
-            if (owner.isEmpty() || clock.now().isBefore(made.plus(GRACE))) {
+            if (owner.isEmpty()) {
                 continue;
             }
             var service = seen.getOrDefault(owner.get(), Seen.NOTHING);
-            if (!service.addresses().contains(cached.path())) {
+            if (service.addresses().contains(cached.path())) {
+                continue;
+            }
+            long since = before.getOrDefault(cached.revision(), now);
+            orphanedNanos.put(cached.revision(), since);
+            if (now - since >= GRACE.toNanos()) {
                 var key = published.resource().key("", cached.path());
                 repair(
                         owner.get(),
