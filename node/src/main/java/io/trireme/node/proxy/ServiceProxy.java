@@ -14,7 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The service proxy. It leaves the kernel's rules alone until its informers have synced, rewrites
@@ -43,9 +43,8 @@ public final class ServiceProxy implements AutoCloseable {
     /** The last known state of the Node; the rules keep using it if the Node is deleted. */
     private LocalNode node;
 
-    private volatile Optional<Failure> failure = Optional.empty();
-
-    private record Failure(long sinceNanos, String message) {}
+    /** When syncs began to fail, by {@link System#nanoTime}; empty after a success. */
+    private volatile OptionalLong failingSince = OptionalLong.empty();
 
     private ServiceProxy(
             NodeContext context,
@@ -58,8 +57,7 @@ public final class ServiceProxy implements AutoCloseable {
         this.changes = new ServiceChanges(context);
         this.conntrack = new ConntrackCleaner(commands, metrics);
         this.healthChecks =
-                new HealthCheckServers(
-                        context.eventLoops(), healthCheckAddress, () -> healthProblems().isEmpty());
+                new HealthCheckServers(context.eventLoops(), healthCheckAddress, this::isHealthy);
         this.node = new LocalNode(context.nodeName(), "", List.of());
         this.threads =
                 List.of(
@@ -81,13 +79,6 @@ public final class ServiceProxy implements AutoCloseable {
         proxy.changes.subscribe(proxy.metrics);
         proxy.threads.forEach(RestartingThread::start);
         return proxy;
-    }
-
-    /** Empty unless the rules could not be written for a minute. */
-    public List<String> healthProblems() {
-        return failure.filter(failed -> hasElapsed(FAILURE_TOLERANCE, failed.sinceNanos())).stream()
-                .map(failed -> "Service rules cannot be written: " + failed.message())
-                .toList();
     }
 
     /** Stops updating the rules and leaves them in the kernel. */
@@ -114,11 +105,7 @@ public final class ServiceProxy implements AutoCloseable {
             }
         } catch (CommandException e) {
             metrics.syncFailed();
-            failure =
-                    Optional.of(
-                            new Failure(
-                                    failure.map(Failure::sinceNanos).orElseGet(System::nanoTime),
-                                    e.getMessage()));
+            failingSince = OptionalLong.of(failingSince.orElseGet(System::nanoTime));
             throw e;
         }
     }
@@ -139,7 +126,7 @@ public final class ServiceProxy implements AutoCloseable {
                     .log("cannot rewrite the Service table; replacing it");
             nftables.apply(Transaction.replace(ruleset.objects()));
         }
-        failure = Optional.empty();
+        failingSince = OptionalLong.empty();
         metrics.synced(true, start);
         afterSync(batch, change, true);
         log.atInfo().addKeyValue("services", batch.plans().size()).log("Service rules written");
@@ -194,6 +181,10 @@ public final class ServiceProxy implements AutoCloseable {
                     .addKeyValue("usedBy", conflict.winner())
                     .log("address and port are used by another Service");
         }
+    }
+
+    private boolean isHealthy() {
+        return failingSince.stream().noneMatch(since -> hasElapsed(FAILURE_TOLERANCE, since));
     }
 
     private static boolean hasElapsed(Duration duration, long sinceNanos) {
