@@ -67,10 +67,7 @@ public final class ContainerdCluster {
         for (LocalNode node : nodes()) {
             node.boot();
             network.connect(node.name(), node.namespaces());
-            if (node.updateResolvConf()) {
-                // The agent reads its upstream name servers when it starts.
-                processes.stop(List.of(ClusterProcesses.agentOf(node.name())), _ -> {});
-            }
+            node.writeResolvConf();
             node.startContainerd();
         }
         for (LocalNode node : nodes()) {

@@ -12,6 +12,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,18 +95,16 @@ final class LocalNode {
         cgroup.destroy();
     }
 
-    Namespaces namespaces() throws IOException, InterruptedException {
+    Namespaces namespaces() throws IOException {
         return Namespaces.of(require(name));
     }
 
-    /** Updates the node's resolv.conf, and returns whether it has changed. */
-    boolean updateResolvConf() throws IOException, InterruptedException {
-        Path file = namespaces().file("/etc/resolv.conf");
-        boolean changed = !Files.readString(file).equals(files.resolvConf());
-        if (changed) {
-            Files.writeString(file, files.resolvConf());
-        }
-        return changed;
+    /** The agent notices a change, so the uplink can be switched while the node runs. */
+    void writeResolvConf() throws IOException {
+        Path temporary = namespaces().file("/etc/resolv.conf.new");
+        Files.writeString(temporary, files.resolvConf());
+        Files.move(
+                temporary, temporary.resolveSibling("resolv.conf"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     void startContainerd() throws IOException, InterruptedException {
@@ -179,7 +178,7 @@ final class LocalNode {
                         "--server=" + servers,
                         "--token-file=" + TOKEN,
                         "--ca-hash=" + caHash,
-                        "--data-dir=/var/lib/trireme",
+                        "--data-dir=" + NodeFiles.AGENT_DATA,
                         "--node-name=" + name,
                         "--node-ip=" + addresses.node(name),
                         "--cluster-dns=" + AddressPlan.DNS_SERVICE));

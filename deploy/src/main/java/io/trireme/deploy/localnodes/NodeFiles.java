@@ -2,6 +2,7 @@ package io.trireme.deploy.localnodes;
 
 import io.trireme.deploy.cluster.AddressPlan;
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.pki.PrivateFolder;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,9 @@ import java.util.List;
 
 /** The files in a node's directory, which {@code node-init.sh} and containerd read. */
 record NodeFiles(LocalCluster cluster, String node) {
+    /** The agent's data directory, as the node sees it. */
+    static final String AGENT_DATA = "/var/lib/trireme";
+
     private static final String INIT = "node-init.sh";
 
     Path directory() {
@@ -24,7 +28,15 @@ record NodeFiles(LocalCluster cluster, String node) {
         return directory().resolve("containerd.toml");
     }
 
+    /** Prepares the directory for a boot. */
     void write() throws IOException {
+        // containerd forgot the last boot's sandboxes, so nothing would release their addresses.
+        for (String name : List.of(AGENT_DATA + "/ipam", "/var/lib/cni")) {
+            Path stale = directory().resolve(name.substring(1));
+            if (Files.exists(stale)) {
+                PrivateFolder.delete(stale);
+            }
+        }
         for (String name : List.of("var/lib", "var/log", "tmp")) {
             Files.createDirectories(directory().resolve(name));
         }

@@ -28,7 +28,6 @@ mount -t overlay -o lowerdir=/etc,upperdir=/run/trireme/etc,workdir=/run/trireme
 rm -rf /etc/cni /etc/hosts /etc/resolv.conf /etc/hostname
 mkdir -p /etc/cni/net.d
 cp "$cluster/$name/hosts" /etc/
-: >/etc/resolv.conf
 echo "$name" >/etc/hostname
 
 # Mounted again, the cgroup hierarchies have the node's cgroup as their root.
