@@ -1,11 +1,15 @@
 package io.trireme.node;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+
+import java.nio.file.Files;
+import java.time.InstantSource;
 
 /** The arrows of this module. */
 @AnalyzeClasses(packages = "io.trireme.node", importOptions = DoNotIncludeTests.class)
@@ -35,4 +39,29 @@ final class ArchitectureTest {
                     .orShould()
                     .dependOnClassesThat()
                     .resideInAnyPackage("java.io..", "java.net..", "io.trireme.client..");
+
+    @ArchTest
+    static final ArchRule kubeletPlansArePure =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage("..kubelet.pod", "..kubelet.config")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(
+                            "java.util.concurrent..",
+                            "..node.task",
+                            "..node.cri",
+                            "..kubelet.worker",
+                            "..kubelet.runtime")
+                    .orShould()
+                    .dependOnClassesThat()
+                    .belongToAnyOf(
+                            InstantSource.class, Files.class, Thread.class, NodeContext.class);
+
+    /** Only the agent knows all parts. The pod network is not listed: the proxy reads its types. */
+    @ArchTest
+    static final ArchRule partsAreIndependent =
+            slices().matching("io.trireme.node.(kubelet|proxy|dns|hollow)..")
+                    .should()
+                    .notDependOnEachOther();
 }

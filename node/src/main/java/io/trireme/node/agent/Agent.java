@@ -22,6 +22,7 @@ import io.trireme.node.kubelet.server.KubeletServerConfig;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
 import io.trireme.node.proxy.ServiceProxy;
+import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -182,7 +183,7 @@ public final class Agent implements AutoCloseable {
         var address = new ClusterDnsAddress(node.client(), directory);
         Optional<InetAddress> stored = address.findStored();
         if (stored.isEmpty()) {
-            return address.fetchAndStore(Deadline.after(config.join().timeout()));
+            return address.fetchAndStore(Deadline.in(config.join().timeout()));
         }
         var recheck =
                 RestartingThread.start("cluster-dns-address", () -> address.recheck(stored.get()));

@@ -7,6 +7,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.retry.Backoff;
+import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +45,7 @@ final class CertificateRequests {
         String name = request.getMetadata().getName();
         Retries.until(deadline, "request a certificate", () -> create(requests, request));
         var backoff = new Backoff(POLL_MIN, POLL_MAX);
-        var warning = Optional.of(Deadline.after(USUAL_WAIT));
+        var warning = Optional.of(Deadline.in(USUAL_WAIT));
         while (true) {
             deadline.sleep(backoff.next());
             var current =
@@ -54,10 +55,10 @@ final class CertificateRequests {
             if (issued.isPresent()) {
                 return issued.get();
             }
-            if (deadline.hasPassed()) {
+            if (deadline.passed()) {
                 throw new IOException(whyPending(current));
             }
-            if (warning.filter(Deadline::hasPassed).isPresent()) {
+            if (warning.filter(Deadline::passed).isPresent()) {
                 warning = Optional.empty();
                 log.atWarn()
                         .addKeyValue("certificate", wanted.purpose())

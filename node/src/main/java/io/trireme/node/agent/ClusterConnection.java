@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.trireme.api.pem.Pem;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiTransport;
+import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +47,7 @@ final class ClusterConnection implements AutoCloseable {
         this.directory = directory;
         this.clock = clock;
         this.servers = ApiServers.load(config.servers(), directory, random);
-        var deadline = Deadline.after(config.timeout());
+        var deadline = Deadline.in(config.timeout());
         Optional<Credential> stored = findStored();
         // Before any connection, so that a missing or malformed token is reported at once.
         Optional<BootstrapToken> token =
@@ -157,7 +158,7 @@ final class ClusterConnection implements AutoCloseable {
 
     private Credential renew(Optional<Credential> current)
             throws IOException, InterruptedException {
-        var deadline = Deadline.after(RENEWAL_TIMEOUT);
+        var deadline = Deadline.in(RENEWAL_TIMEOUT);
         return isValid(current)
                 ? CertificateRequests.obtain(client(), certificate, deadline)
                 : TlsBootstrap.run(certificate, requireToken(current), servers, cas, deadline);

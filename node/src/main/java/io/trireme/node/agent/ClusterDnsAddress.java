@@ -8,6 +8,7 @@ import io.trireme.api.names.IpRange;
 import io.trireme.api.names.NodeAgentNames;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
+import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +54,7 @@ final class ClusterDnsAddress {
     /** Compares a stored address with the cluster's, as soon as a server responds. */
     void recheck(InetAddress inUse) throws InterruptedException {
         try {
-            InetAddress address = fetchAndStore(Deadline.after(RECHECK_TIMEOUT));
+            InetAddress address = fetchAndStore(Deadline.in(RECHECK_TIMEOUT));
             if (!address.equals(inUse)) {
                 log.atWarn()
                         .addKeyValue("clusterDns", address.getHostAddress())

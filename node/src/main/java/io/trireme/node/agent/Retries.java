@@ -3,6 +3,7 @@ package io.trireme.node.agent;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.retry.Backoff;
+import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,7 @@ final class Retries {
                     throw rejected;
                 }
                 String reason = String.valueOf(e.getMessage());
-                if (deadline.hasPassed()) {
+                if (deadline.passed()) {
                     throw new IOException("cannot " + action + ": " + reason, e);
                 }
                 if (!reason.equals(logged)) {

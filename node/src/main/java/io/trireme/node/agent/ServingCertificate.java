@@ -5,6 +5,7 @@ import io.trireme.api.names.IpAddress;
 import io.trireme.client.retry.Backoff;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.server.KeyMaterial;
+import io.trireme.node.task.Deadline;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -48,7 +49,7 @@ final class ServingCertificate implements AutoCloseable {
 
     private static Credential request(NodeContext node, NodeCertificate wanted)
             throws IOException, InterruptedException {
-        var deadline = Deadline.after(APPROVAL_TIMEOUT);
+        var deadline = Deadline.in(APPROVAL_TIMEOUT);
         // The approver compares the request with the Node's addresses, so they must come first.
         var backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
         while (!Retries.until(deadline, "read the Node", () -> reportsAddress(node))) {

@@ -7,6 +7,7 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
+import io.trireme.node.task.Deadline;
 
 import java.io.IOException;
 import java.security.cert.X509Certificate;
@@ -42,12 +43,12 @@ final class TlsBootstrap {
             var client =
                     new ApiClient(new BearerTransport(balancer, token))
                             .withUserAgent(ClusterConnection.USER_AGENT);
-            var cacheCurrent = Deadline.after(CACHE_DELAY);
+            var cacheCurrent = Deadline.in(CACHE_DELAY);
             while (true) {
                 try {
                     return CertificateRequests.obtain(client, wanted, deadline);
                 } catch (ApiClientException e) {
-                    if (cacheCurrent.hasPassed()) {
+                    if (cacheCurrent.passed()) {
                         throw new AgentConfigException(explain(e, token), e);
                     }
                     Thread.sleep(PAUSE);

@@ -6,9 +6,9 @@ import io.trireme.client.retry.Backoff;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.pod.Problem;
-import io.trireme.node.kubelet.task.Deadline;
-import io.trireme.node.kubelet.task.Tasks;
-import io.trireme.node.kubelet.task.Wakeup;
+import io.trireme.node.task.Deadline;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -7,9 +7,9 @@ import io.fabric8.kubernetes.api.model.Probe;
 import io.trireme.client.events.EventRecorder;
 import io.trireme.node.kubelet.pod.ProbeKind;
 import io.trireme.node.kubelet.pod.ProbeState;
-import io.trireme.node.kubelet.task.Deadline;
-import io.trireme.node.kubelet.task.Tasks;
-import io.trireme.node.kubelet.task.Wakeup;
+import io.trireme.node.task.Deadline;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
 
 import java.time.Duration;
 import java.util.List;

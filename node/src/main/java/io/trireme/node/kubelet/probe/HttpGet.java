@@ -30,7 +30,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.concurrent.Future;
-import io.trireme.node.kubelet.task.Deadline;
+import io.trireme.node.task.Deadline;
 
 import java.io.EOFException;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import io.trireme.node.kubelet.pod.ContainerInstance;
 import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.kubelet.pod.RuntimePod;
 import io.trireme.node.kubelet.pod.SandboxInstance;
-import io.trireme.node.kubelet.task.Deadline;
+import io.trireme.node.task.Deadline;
 
 import java.time.Duration;
 import java.time.Instant;

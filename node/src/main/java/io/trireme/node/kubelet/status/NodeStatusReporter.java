@@ -17,10 +17,10 @@ import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.runtime.RuntimeHealth;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
-import io.trireme.node.kubelet.task.Deadline;
-import io.trireme.node.kubelet.task.Tasks;
-import io.trireme.node.kubelet.task.Wakeup;
 import io.trireme.node.lease.NodeLease;
+import io.trireme.node.task.Deadline;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -19,9 +19,9 @@ import io.trireme.node.kubelet.pod.PodContainer;
 import io.trireme.node.kubelet.pod.PodSituation;
 import io.trireme.node.kubelet.pod.Problem;
 import io.trireme.node.kubelet.pod.SandboxInstance;
-import io.trireme.node.kubelet.task.RetryGate;
-import io.trireme.node.kubelet.task.Tasks;
-import io.trireme.node.kubelet.task.Wakeup;
+import io.trireme.node.task.RetryGate;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
 
 import java.io.IOException;
 import java.nio.file.Path;

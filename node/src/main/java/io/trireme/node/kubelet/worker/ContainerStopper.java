@@ -7,9 +7,9 @@ import io.trireme.node.cri.CriException;
 import io.trireme.node.kubelet.pod.PodAction;
 import io.trireme.node.kubelet.pod.PodSituation;
 import io.trireme.node.kubelet.probe.CheckResult;
-import io.trireme.node.kubelet.task.Deadline;
-import io.trireme.node.kubelet.task.Tasks;
-import io.trireme.node.kubelet.task.Wakeup;
+import io.trireme.node.task.Deadline;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

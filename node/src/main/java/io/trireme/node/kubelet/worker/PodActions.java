@@ -13,9 +13,9 @@ import io.trireme.node.kubelet.pod.ResourceLimits;
 import io.trireme.node.kubelet.pod.RuntimePod;
 import io.trireme.node.kubelet.pod.SandboxInstance;
 import io.trireme.node.kubelet.runtime.PodObserver;
-import io.trireme.node.kubelet.task.RetryGate;
-import io.trireme.node.kubelet.task.Tasks;
-import io.trireme.node.kubelet.task.Wakeup;
+import io.trireme.node.task.RetryGate;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -8,8 +8,8 @@ import io.trireme.node.kubelet.pod.PodSituation;
 import io.trireme.node.kubelet.pod.ProbeState;
 import io.trireme.node.kubelet.probe.CheckTarget;
 import io.trireme.node.kubelet.probe.ContainerProber;
-import io.trireme.node.kubelet.task.Deadline;
-import io.trireme.node.kubelet.task.Wakeup;
+import io.trireme.node.task.Deadline;
+import io.trireme.node.task.Wakeup;
 
 import java.time.Instant;
 import java.util.HashMap;

@@ -13,9 +13,9 @@ import io.trireme.node.kubelet.pod.Problem;
 import io.trireme.node.kubelet.pod.ResourceLimits;
 import io.trireme.node.kubelet.pod.UnsupportedFields;
 import io.trireme.node.kubelet.runtime.RuntimeHealth;
-import io.trireme.node.kubelet.task.RetryGate;
-import io.trireme.node.kubelet.task.Wakeup;
 import io.trireme.node.kubelet.volume.VolumeException;
+import io.trireme.node.task.RetryGate;
+import io.trireme.node.task.Wakeup;
 
 import java.io.IOException;
 import java.nio.file.Path;

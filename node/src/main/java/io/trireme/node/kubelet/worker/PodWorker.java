@@ -19,9 +19,9 @@ import io.trireme.node.kubelet.pod.RuntimePod;
 import io.trireme.node.kubelet.pod.SandboxInstance;
 import io.trireme.node.kubelet.runtime.PodObserver;
 import io.trireme.node.kubelet.runtime.RuntimeInfo;
-import io.trireme.node.kubelet.task.Deadline;
-import io.trireme.node.kubelet.task.Tasks;
-import io.trireme.node.kubelet.task.Wakeup;
+import io.trireme.node.task.Deadline;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -20,9 +20,9 @@ import io.trireme.node.kubelet.probe.Checks;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
 import io.trireme.node.kubelet.runtime.OrphanPods;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
-import io.trireme.node.kubelet.task.Tasks;
-import io.trireme.node.kubelet.task.Wakeup;
 import io.trireme.node.kubelet.volume.VolumeManager;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,8 +7,8 @@ import io.trireme.node.kubelet.pod.PodContainer;
 import io.trireme.node.kubelet.pod.PodPlan;
 import io.trireme.node.kubelet.pod.PodSituation;
 import io.trireme.node.kubelet.probe.CheckResult;
-import io.trireme.node.kubelet.task.Tasks;
-import io.trireme.node.kubelet.task.Wakeup;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.trireme.node.kubelet.task;
+package io.trireme.node.task;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -37,5 +37,11 @@ public record Deadline(long nanos) {
 
     public boolean passed() {
         return !left().isPositive();
+    }
+
+    /** Sleeps for a pause, but not past the deadline. */
+    public void sleep(Duration pause) throws InterruptedException {
+        Duration left = left();
+        Thread.sleep(pause.compareTo(left) < 0 ? pause : left);
     }
 }

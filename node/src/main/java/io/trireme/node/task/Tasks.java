@@ -1,4 +1,4 @@
-package io.trireme.node.kubelet.task;
+package io.trireme.node.task;
 
 import io.trireme.client.retry.RestartingThread;
 

@@ -1,2 +1,0 @@
-/** The threads and timers that the kubelet's loops are made of. */
-package io.trireme.node.kubelet.task;
