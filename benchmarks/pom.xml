@@ -14,6 +14,7 @@
     <dependency><groupId>io.trireme</groupId><artifactId>raft-store</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>deploy</artifactId></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>node</artifactId></dependency>
     <!-- Its fixture: a cluster of processes that can be killed, and clients that note what they saw. -->
     <dependency><groupId>io.trireme</groupId><artifactId>chaos-tests</artifactId></dependency>
     <!-- The etcd client that gives the load to etcd and to us. -->
