@@ -30,6 +30,9 @@ public final class RunningCluster implements AutoCloseable {
 
     private static final Duration ETCDCTL_LIMIT = Duration.ofSeconds(60);
 
+    /** Eight JVMs that start at once on a busy machine take longer than the default. */
+    private static final String WAIT = "--wait=300";
+
     private final TriremeScript trireme;
     private final Path root;
     private final Thread atExit = new Thread(this::removeAtExit, "cluster-down");
@@ -81,6 +84,7 @@ public final class RunningCluster implements AutoCloseable {
                         "--servers=" + servers,
                         "--nodes=" + nodes,
                         "--runtime=" + runtime,
+                        WAIT,
                         // Not the usual port: two clusters that start at once would both want it.
                         "--port=0");
         if (!result.success()) {
@@ -92,6 +96,16 @@ public final class RunningCluster implements AutoCloseable {
             }
             throw failure;
         }
+        return cluster;
+    }
+
+    /**
+     * A cluster that was started with {@code --dir=ROOT/cluster --kubeconfig=ROOT/kubeconfig}.
+     * {@link #close} leaves it running.
+     */
+    public static RunningCluster existing(Path root) {
+        var cluster = new RunningCluster(TriremeScript.require(), root.toAbsolutePath());
+        cluster.closed = true;
         return cluster;
     }
 
@@ -176,7 +190,7 @@ public final class RunningCluster implements AutoCloseable {
 
     /** Starts every process that does not run, and waits until all is ready. */
     public void restart() throws IOException, InterruptedException {
-        trireme("up", "--servers=" + servers().size()).requireSuccess();
+        trireme("up", "--servers=" + servers().size(), WAIT).requireSuccess();
     }
 
     /** {@code server-1}, {@code server-2}, … */

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** The repository's {@code ./trireme}, run on what Maven has packaged. */
 public record TriremeScript(Path script) {
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration LIMIT = Duration.ofMinutes(6);
 
     /**
      * Finds the script above the working folder.

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 record Programs(List<String> prefix) {
     static final Programs HOST = new Programs(List.of());
 
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration LIMIT = Duration.ofMinutes(6);
 
     /** In the network namespace of a process, with the host's files and processes. */
     static Programs inNetworkOf(long pid) {

@@ -24,7 +24,14 @@ final class RealNodes implements AutoCloseable {
         this.client = new KubernetesClientBuilder().withConfig(config).build();
     }
 
+    /**
+     * Starts a cluster, unless {@code -Dnodes.cluster} names one: {@link RunningCluster#existing}.
+     */
     static RealNodes up() throws IOException, InterruptedException {
+        String existing = System.getProperty("nodes.cluster");
+        if (existing != null) {
+            return new RealNodes(RunningCluster.existing(Path.of(existing)));
+        }
         Path root = Files.createTempDirectory("trireme-nodes-");
         return new RealNodes(RunningCluster.up(root, 3, NAMES.size(), "containerd"));
     }

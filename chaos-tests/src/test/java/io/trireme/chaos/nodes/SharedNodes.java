@@ -8,7 +8,6 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A JUnit extension that gives tests the shared {@link RealNodes} and a {@link TestNamespace} of
@@ -40,15 +39,8 @@ final class SharedNodes implements ParameterResolver, AfterEachCallback {
         if (parameter.getParameter().getType() == RealNodes.class) {
             return nodes;
         }
-        var count =
-                context.getRoot()
-                        .getStore(STORE)
-                        .getOrComputeIfAbsent(
-                                "count", _ -> new AtomicInteger(), AtomicInteger.class);
         return context.getStore(STORE)
-                .getOrComputeIfAbsent(
-                        "namespace",
-                        _ -> TestNamespace.create(nodes, "test-" + count.incrementAndGet()));
+                .getOrComputeIfAbsent("namespace", _ -> TestNamespace.create(nodes));
     }
 
     private static RealNodes start() {

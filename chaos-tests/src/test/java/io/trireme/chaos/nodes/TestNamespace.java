@@ -32,10 +32,14 @@ final class TestNamespace implements AutoCloseable {
         this.name = name;
     }
 
-    static TestNamespace create(RealNodes nodes, String name) {
+    static TestNamespace create(RealNodes nodes) {
         var namespace =
-                new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build();
-        nodes.client().resource(namespace).create();
+                new NamespaceBuilder()
+                        .withNewMetadata()
+                        .withGenerateName("test-")
+                        .endMetadata()
+                        .build();
+        String name = nodes.client().resource(namespace).create().getMetadata().getName();
         // Pods are rejected until their service account exists.
         await().until(
                         () ->

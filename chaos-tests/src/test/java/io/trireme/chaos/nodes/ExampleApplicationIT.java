@@ -1,0 +1,119 @@
+package io.trireme.chaos.nodes;
+
+import static io.trireme.chaos.nodes.TestNamespace.LIMIT;
+import static io.trireme.chaos.nodes.TestNamespace.await;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * {@code deploy/examples/web.yaml} and kubectl's commands for running pods, as a user tries them.
+ */
+@ExtendWith(SharedNodes.class)
+final class ExampleApplicationIT {
+    private final TestNamespace namespace;
+
+    ExampleApplicationIT(TestNamespace namespace) {
+        this.namespace = namespace;
+    }
+
+    @Test
+    void clientReachesEveryReplicaByName() throws Exception {
+        namespace.createExample();
+        Set<String> greetings =
+                namespace.client().pods().withLabel("app", "web").list().getItems().stream()
+                        .map(pod -> "hello from " + pod.getMetadata().getName())
+                        .collect(Collectors.toSet());
+        assertEquals(3, greetings.size());
+
+        try (var logs = namespace.kubectl().start("logs", "--follow", "client")) {
+            assertTrue(
+                    logs.awaitLine(greetings::contains, LIMIT).isPresent(),
+                    () -> logs.lines().toString());
+        }
+        String calls =
+                "for i in $(seq 50); do wget -qO- http://web.%s.svc.cluster.local; done"
+                        .formatted(namespace.name());
+        await().untilAsserted(
+                        () ->
+                                assertEquals(
+                                        greetings,
+                                        namespace
+                                                .exec("client", "sh", "-c", calls)
+                                                .lines()
+                                                .collect(Collectors.toSet())));
+        assertEquals(
+                Set.of(
+                        "nameserver 10.96.0.10",
+                        "search "
+                                + namespace.name()
+                                + ".svc.cluster.local svc.cluster.local cluster.local",
+                        "options ndots:5"),
+                namespace
+                        .exec("client", "cat", "/etc/resolv.conf")
+                        .lines()
+                        .collect(Collectors.toSet()));
+    }
+
+    /** kubectl streams over WebSockets, or over SPDY when it is older or told to. */
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "false"})
+    void logsExecCopyAndPortForwardWork(String webSockets, @TempDir Path directory)
+            throws Exception {
+        var kubectl =
+                namespace
+                        .kubectl()
+                        .withEnvironment("KUBECTL_REMOTE_COMMAND_WEBSOCKETS", webSockets)
+                        .withEnvironment("KUBECTL_PORT_FORWARD_WEBSOCKETS", webSockets);
+        namespace.run(
+                "web",
+                "node-2",
+                "echo served >/var/www/index.html; httpd -p 8080 -h /var/www; echo started; sleep 3600");
+        namespace.awaitReady("web");
+
+        await().untilAsserted(() -> assertEquals("started", namespace.kubectl("logs", "web")));
+
+        var exec =
+                kubectl.runWithInput(
+                        "typed\n",
+                        "exec",
+                        "-i",
+                        "web",
+                        "--",
+                        "sh",
+                        "-c",
+                        "cat; echo complaint >&2; exit 7");
+        assertEquals(7, exec.exit(), exec::describe);
+        assertEquals("typed\n", exec.out());
+        assertTrue(exec.err().startsWith("complaint\n"), exec::describe);
+
+        byte[] content = new byte[1 << 20];
+        new Random(1).nextBytes(content);
+        Path sent = Files.write(directory.resolve("sent"), content);
+        Path received = directory.resolve("received");
+        kubectl.run("cp", sent.toString(), "web:/tmp/copy").requireSuccess();
+        kubectl.run("cp", "web:/tmp/copy", received.toString()).requireSuccess();
+        assertArrayEquals(content, Files.readAllBytes(received));
+
+        try (var forward = kubectl.start("port-forward", "--address=127.0.0.1", "web", ":8080")) {
+            String line =
+                    forward.awaitLine(text -> text.startsWith("Forwarding from "), LIMIT)
+                            .orElseThrow();
+            String url = line.replaceAll("Forwarding from (\\S+) .*", "http://$1/");
+            assertEquals("served", Programs.HOST.output("busybox", "wget", "-qO-", "-Yoff", url));
+        }
+    }
+}
