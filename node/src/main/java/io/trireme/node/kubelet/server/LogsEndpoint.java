@@ -80,13 +80,9 @@ record LogsEndpoint(RunningPods pods, ContainerRuntime runtime, InstantSource cl
             return runtime.findContainer(id)
                     .filter(status -> status.getState() == Cri.ContainerState.CONTAINER_RUNNING)
                     .isPresent();
-        } catch (CriException e) {
-            // Containers outlive a restart of the runtime.
-            if (e.kind() == CriException.Kind.UNAVAILABLE
-                    || e.kind() == CriException.Kind.DEADLINE_EXCEEDED) {
-                return true;
-            }
-            throw e;
+        } catch (CriException _) {
+            // Containers outlive a restart of the runtime, during which calls fail in several ways.
+            return true;
         }
     }
 }
