@@ -94,6 +94,17 @@ public final class ResourceClient<T extends HasMetadata> {
         return decode(client.send("POST", type.collectionPath(namespaceOf(object)), object));
     }
 
+    /**
+     * A dry run of {@link #create}: admission and validation run, but nothing is stored.
+     *
+     * @return the object as it would be
+     */
+    public T tryCreate(T object) throws InterruptedException {
+        var dryRun = new TreeMap<>(Map.of("dryRun", "All"));
+        String path = ResourceType.withQuery(type.collectionPath(namespaceOf(object)), dryRun);
+        return decode(client.send("POST", path, object));
+    }
+
     /** Replaces the object; a resourceVersion in it makes a stale write a conflict. */
     public T update(T object) throws InterruptedException {
         return updateSubresource(object, "");

@@ -104,7 +104,10 @@ final class FakeStorage {
             case "GET" -> request.name().isEmpty() ? list(request) : require(request).deepCopy();
             case "POST" ->
                     switch (request.subresource()) {
-                        case "" -> create(request, body(call));
+                        case "" ->
+                                request.parameter("dryRun").isEmpty()
+                                        ? create(request, body(call))
+                                        : body(call);
                         case "binding" -> bind(request, body(call));
                         default ->
                                 throw refuse(ApiStatus.badRequest("POST " + call.pathAndQuery()));
