@@ -39,10 +39,14 @@ import io.trireme.client.ResourceClient;
 import io.trireme.client.ResourceType;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.SharedInformers;
+import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.queue.ReconcileLoop;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.client.testing.FakeApiServer;
 import io.trireme.controllers.loop.Handlers;
+
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
 import java.time.InstantSource;
@@ -51,6 +55,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -111,7 +117,11 @@ final class FakeCluster implements AutoCloseable {
     /** Groups that discovery shows as it does those of an aggregated server that is down. */
     final Set<String> stale = ConcurrentHashMap.newKeySet();
 
-    final ApiClient client = new ApiClient(new DiscoveringTransport(server, unserved, stale));
+    /** Mutating admission: each may change the body of a POST or PUT. */
+    final List<BiConsumer<ApiCall, ObjectNode>> mutators = new CopyOnWriteArrayList<>();
+
+    final ApiClient client =
+            new ApiClient(new DiscoveringTransport(server, unserved, stale, mutators));
 
     private final SharedInformers informers =
             new SharedInformers(client, RandomGenerator.getDefault(), new MetricRegistry());
@@ -234,15 +244,29 @@ final class FakeCluster implements AutoCloseable {
 
     /** Adds the two discovery documents, which the fake server lacks. */
     private record DiscoveringTransport(
-            FakeApiServer server, Set<String> unserved, Set<String> stale) implements ApiTransport {
+            FakeApiServer server,
+            Set<String> unserved,
+            Set<String> stale,
+            List<BiConsumer<ApiCall, ObjectNode>> mutators)
+            implements ApiTransport {
         @Override
         public ApiResponse call(ApiCall call) throws InterruptedException {
             return switch (call.pathAndQuery()) {
                 case "/api" -> answer(true);
                 case "/apis" -> answer(false);
                 case "/apis/authorization.k8s.io/v1/subjectaccessreviews" -> allowed();
-                default -> server.call(call);
+                default -> server.call(mutated(call));
             };
+        }
+
+        private ApiCall mutated(ApiCall call) {
+            if (mutators.isEmpty() || !List.of("POST", "PUT").contains(call.method())) {
+                return call;
+            }
+            var body = (ObjectNode) JsonMapper.shared().readTree(call.body());
+            mutators.forEach(mutator -> mutator.accept(call, body));
+            return new ApiCall(
+                    call.method(), call.pathAndQuery(), call.headers(), ObjectCodec.write(body));
         }
 
         @Override

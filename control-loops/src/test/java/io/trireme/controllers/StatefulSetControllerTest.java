@@ -118,7 +118,7 @@ class StatefulSetControllerTest {
     }
 
     /** One with a claim {@code data} for each pod, which goes when the set shrinks. */
-    private static StatefulSet statefulSet(String name, int replicas, String image) {
+    static StatefulSet statefulSet(String name, int replicas, String image) {
         return new StatefulSetBuilder()
                 .withNewMetadata()
                 .withName(name)

@@ -14,6 +14,8 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
@@ -207,6 +209,27 @@ final class TestObjects {
                 .withType("Ready")
                 .withStatus("True")
                 .endCondition()
+                .endStatus()
+                .build();
+    }
+
+    /** A CronJob whose yearly start is due. */
+    static CronJob dueCronJob(String name) {
+        return new CronJobBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .withNamespace("shop")
+                .endMetadata()
+                .withNewSpec()
+                .withSchedule("@yearly")
+                .withConcurrencyPolicy("Allow")
+                .withSuccessfulJobsHistoryLimit(0)
+                .withNewJobTemplate()
+                .withSpec(job(name, 1, 1, 0).getSpec())
+                .endJobTemplate()
+                .endSpec()
+                .withNewStatus()
+                .withLastScheduleTime("2020-01-01T00:00:00Z")
                 .endStatus()
                 .build();
     }

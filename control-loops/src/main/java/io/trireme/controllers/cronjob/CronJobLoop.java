@@ -14,7 +14,9 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.RequiredInformers;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.ClusterCaches;
+import io.trireme.controllers.loop.AdmissionBrake;
 import io.trireme.controllers.loop.ControlLoop;
+import io.trireme.controllers.loop.Failures;
 import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnerWaker;
@@ -40,6 +42,7 @@ public final class CronJobLoop {
     private final Informer<Job> jobCache;
     private final OwnerWrites<CronJob, Job> writes;
     private final LeaderTerm term;
+    private final AdmissionBrake brake;
     private final ResourceClient<CronJob> cronJobs;
     private final ResourceClient<Job> jobs;
     private final Map<ObjectKey, Schedule> schedules = new ConcurrentHashMap<>();
@@ -76,6 +79,7 @@ public final class CronJobLoop {
         this.jobCache = jobCache;
         this.writes = writes;
         this.term = term;
+        this.brake = new AdmissionBrake(term);
         this.cronJobs = term.client().resource(CronJob.class);
         this.jobs = term.client().resource(Job.class);
     }
@@ -127,6 +131,21 @@ public final class CronJobLoop {
             return Optional.of(OwnerWrites.CACHE_WAIT);
         }
         plan.notices().forEach(notice -> notice.tell(term.events(), cronJob));
+        var failures = new Failures();
+        failures.attempt(() -> replaceAndStart(key, cronJob, plan));
+        boolean recorded = failures.attempt(() -> writeStatus(key, cronJob, plan));
+        for (Job job : plan.history()) {
+            // Without the Job, only the status keeps its time from being started again.
+            if (recorded || !plan.isUnrecorded(job)) {
+                failures.attempt(() -> delete(key, cronJob, job));
+            }
+        }
+        failures.throwFirst();
+        return plan.lookAgain();
+    }
+
+    private void replaceAndStart(ObjectKey key, CronJob cronJob, CronJobPlan plan)
+            throws InterruptedException {
         for (Job job : plan.replaced()) {
             delete(key, cronJob, job);
         }
@@ -135,17 +154,14 @@ public final class CronJobLoop {
             start(key, cronJob, job)
                     .ifPresent(one -> plan.started(one, ScheduledJobs.time(job).orElseThrow()));
         }
+    }
+
+    private void writeStatus(ObjectKey key, CronJob cronJob, CronJobPlan plan)
+            throws InterruptedException {
         if (plan.changesStatus()) {
-            writes.ofOwner()
-                    .wrote(
-                            key,
-                            cronJobs.updateStatus(
-                                    new CronJobBuilder(cronJob).withStatus(plan.status()).build()));
+            CronJob changed = new CronJobBuilder(cronJob).withStatus(plan.status()).build();
+            writes.ofOwner().wrote(key, cronJobs.updateStatus(changed));
         }
-        for (Job job : plan.history()) {
-            delete(key, cronJob, job);
-        }
-        return plan.lookAgain();
     }
 
     private Instant scheduledSince(ObjectKey key, CronJob cronJob, Instant now) {
@@ -200,7 +216,9 @@ public final class CronJobLoop {
     private Optional<Job> start(ObjectKey key, CronJob cronJob, Job job)
             throws InterruptedException {
         try {
-            Job created = jobs.create(job);
+            Job created =
+                    brake.create(
+                            cronJob, jobs, job, stored -> Owners.isControlledBy(stored, cronJob));
             writes.ofDependents().wrote(key, created);
             term.events()
                     .normal(

@@ -86,6 +86,11 @@ final class CronJobPlan {
         return history;
     }
 
+    /** Whether the stored status lacks the start of a Job. */
+    boolean isUnrecorded(Job job) {
+        return untold.contains(job);
+    }
+
     /** Active Jobs to delete before one is started. */
     List<Job> replaced() {
         return replaced;
@@ -179,6 +184,8 @@ final class CronJobPlan {
 
     /** Puts a Job that was just made into the status. */
     void started(Job job, Instant time) {
+        forget(job); // A schedule of seconds finds the Job of the same minute again.
+
         status.getActive().add(ScheduledJobs.reference(job));
         scheduled(time);
     }

@@ -18,8 +18,10 @@ import io.trireme.controllers.history.RevisionHistory;
 import io.trireme.controllers.history.RevisionHistory.Workload;
 import io.trireme.controllers.history.Versions;
 import io.trireme.controllers.history.WorkloadCaches;
+import io.trireme.controllers.loop.AdmissionBrake;
 import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.EarlierTerms;
+import io.trireme.controllers.loop.Failures;
 import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnedPods;
@@ -46,6 +48,7 @@ public final class DaemonSetLoop {
     private final Informer<Node> nodes;
     private final FailureBackoff backoff = new FailureBackoff();
     private final LeaderTerm term;
+    private final AdmissionBrake brake;
     private final EarlierTerms<DaemonSet> earlier;
     private final ResourceClient<DaemonSet> sets;
     private final ResourceClient<Pod> pods;
@@ -55,6 +58,7 @@ public final class DaemonSetLoop {
         this.caches = caches;
         this.nodes = nodes;
         this.term = term;
+        this.brake = new AdmissionBrake(term);
         this.earlier =
                 new EarlierTerms<>(
                         term, DaemonSet.class, caches.workloads(), caches.pods(), caches.writes());
@@ -120,20 +124,20 @@ public final class DaemonSetLoop {
 
     /** One step towards what the set asks for; the status tells how far it is, even on failure. */
     private Optional<Duration> advance(DaemonSet set, OwnedPods actor) throws InterruptedException {
-        Versions versions = history.record(workload(set));
         List<Pod> owned = claim(set);
+        Workload<DaemonSet> workload = workload(set, owned);
+        Versions versions = history.record(workload);
         if (!earlier.shown(set, set.getSpec().getSelector(), owned)) {
             return Optional.of(OwnerWrites.CACHE_WAIT);
         }
         Instant now = term.clock().instant();
         var state = new DaemonSetState(set, hash(versions.present()), nodes.list(), owned);
-        var step = new DaemonSetStep(state, actor, backoff, term.events(), now);
-        List<RuntimeException> failures = step.act();
+        var step = new DaemonSetStep(state, actor, brake, backoff, term, now);
+        var failures = new Failures();
+        failures.addAll(step.act());
+        failures.attempt(() -> history.truncate(workload, versions));
         Optional<Duration> nextAvailable = updateStatus(state, versions.collisionCount(), now);
-        if (!failures.isEmpty()) {
-            throw failures.getFirst();
-        }
-        truncate(set, versions, owned);
+        failures.throwFirst();
         return Stream.of(step.nextReplacement(), nextAvailable)
                 .flatMap(Optional::stream)
                 .min(Duration::compareTo);
@@ -156,26 +160,19 @@ public final class DaemonSetLoop {
         return plan.lookAgain();
     }
 
-    private void truncate(DaemonSet set, Versions versions, List<Pod> owned)
-            throws InterruptedException {
-        Set<String> used = owned.stream().map(DaemonPods::hash).collect(Collectors.toSet());
-        history.truncate(
-                set,
-                versions,
-                revision -> used.contains(hash(revision)),
-                set.getSpec().getRevisionHistoryLimit());
-    }
-
     private static String hash(ControllerRevision revision) {
         return revision.getMetadata().getLabels().getOrDefault(DaemonPods.HASH, "");
     }
 
-    private static Workload<DaemonSet> workload(DaemonSet set) {
+    private static Workload<DaemonSet> workload(DaemonSet set, List<Pod> owned) {
+        Set<String> used = owned.stream().map(DaemonPods::hash).collect(Collectors.toSet());
         return new Workload<>(
                 set,
                 DaemonPods.reference(set),
                 set.getSpec().getSelector(),
                 set.getSpec().getTemplate(),
-                set.getStatus() == null ? null : set.getStatus().getCollisionCount());
+                set.getStatus() == null ? null : set.getStatus().getCollisionCount(),
+                revision -> used.contains(hash(revision)),
+                set.getSpec().getRevisionHistoryLimit());
     }
 }

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.RollingUpdateDaemonSet;
 import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.daemonset.DaemonPods.Place;
+import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Counts;
 
 import java.time.Duration;
@@ -65,6 +66,13 @@ final class DaemonSetState {
     /** The set's next pod for a node. */
     Pod newPod(String node) {
         return DaemonPods.forNode(set, anywhere, hash, node);
+    }
+
+    /** Whether a pod that was just created counts as the up-to-date pod of its node. */
+    boolean recognized(Pod wanted, Pod stored) {
+        return ClaimPlan.claims(set, set.getSpec().getSelector(), stored)
+                && upToDate(stored)
+                && DaemonPods.node(wanted).equals(DaemonPods.node(stored));
     }
 
     SortedMap<String, Place> places() {

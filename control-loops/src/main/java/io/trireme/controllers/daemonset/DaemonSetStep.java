@@ -3,7 +3,8 @@ package io.trireme.controllers.daemonset;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.trireme.api.pod.PodStates;
-import io.trireme.client.events.EventRecorder;
+import io.trireme.controllers.loop.AdmissionBrake;
+import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnedPods;
 import io.trireme.controllers.workload.LazyList;
 import io.trireme.controllers.workload.SlowStart;
@@ -22,21 +23,24 @@ final class DaemonSetStep {
 
     private final DaemonSetState state;
     private final OwnedPods pods;
+    private final AdmissionBrake brake;
     private final FailureBackoff backoff;
-    private final EventRecorder events;
+    private final LeaderTerm term;
     private final Instant now;
     private final List<Duration> waits = new ArrayList<>();
 
     DaemonSetStep(
             DaemonSetState state,
             OwnedPods pods,
+            AdmissionBrake brake,
             FailureBackoff backoff,
-            EventRecorder events,
+            LeaderTerm term,
             Instant now) {
         this.state = state;
         this.pods = pods;
+        this.brake = brake;
         this.backoff = backoff;
-        this.events = events;
+        this.term = term;
         this.now = now;
     }
 
@@ -53,7 +57,9 @@ final class DaemonSetStep {
             plan = DaemonUpdatePlan.of(state, now);
             surplus.addAll(plan.delete());
         }
-        var created = pods.create(LazyList.of(plan.create(), state::newPod), CALLS);
+        var created =
+                pods.create(
+                        LazyList.of(plan.create(), state::newPod), CALLS, brake, state::recognized);
         created.results().forEach(state::add);
         List<Callable<Boolean>> deletions = new ArrayList<>();
         surplus.forEach(pod -> deletions.add(() -> pods.delete(pod)));
@@ -71,24 +77,26 @@ final class DaemonSetStep {
     private boolean mayGo(Pod pod) {
         DaemonSet set = state.set();
         String node = DaemonPods.node(pod).orElse("");
-        Duration delay = backoff.next(set.getMetadata().getUid(), node, now);
+        Duration delay = backoff.next(set.getMetadata().getUid(), node, term.steady().instant());
         if (!delay.isZero()) {
             waits.add(delay);
             return false;
         }
         String name = pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
         if (PodStates.phase(pod).equals("Failed")) {
-            events.warning(
-                    set,
-                    "FailedDaemonPod",
-                    "Found failed daemon pod %s on node %s, will try to kill it"
-                            .formatted(name, node));
+            term.events()
+                    .warning(
+                            set,
+                            "FailedDaemonPod",
+                            "Found failed daemon pod %s on node %s, will try to kill it"
+                                    .formatted(name, node));
         } else {
-            events.normal(
-                    set,
-                    "SucceededDaemonPod",
-                    "Found succeeded daemon pod %s on node %s, will try to delete it"
-                            .formatted(name, node));
+            term.events()
+                    .normal(
+                            set,
+                            "SucceededDaemonPod",
+                            "Found succeeded daemon pod %s on node %s, will try to delete it"
+                                    .formatted(name, node));
         }
         return true;
     }

@@ -19,6 +19,7 @@ final class Conditions {
     static final String NEW_SET_AVAILABLE = "NewReplicaSetAvailable";
     static final String NEW_SET_CREATED = "NewReplicaSetCreated";
     static final String NEW_SET_CREATE_ERROR = "ReplicaSetCreateError";
+    static final String SET_MODIFIED = "ReplicaSetModified";
     static final String SET_FOUND = "FoundNewReplicaSet";
     static final String SET_UPDATED = "ReplicaSetUpdated";
     static final String TIMED_OUT = "ProgressDeadlineExceeded";

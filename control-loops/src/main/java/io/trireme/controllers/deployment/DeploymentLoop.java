@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.trireme.api.pod.LabelMatcher;
 import io.trireme.api.pod.PodStates;
+import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.queue.WorkQueue;
@@ -32,6 +33,9 @@ import java.util.Optional;
 /** Rolls Deployments out: reads the caches, plans, acts. */
 public final class DeploymentLoop {
     public static final String NAME = "deployment-controller";
+
+    /** No event reports that admission has stopped changing ReplicaSets. */
+    private static final Duration BLOCKED_CHECK = Duration.ofSeconds(30);
 
     private final ClusterCaches caches;
     private final OwnerWrites<Deployment, ReplicaSet> writes;
@@ -129,12 +133,35 @@ public final class DeploymentLoop {
                         oldPodsRemain(deployment, owned),
                         term.clock().instant());
         var step = new DeploymentStep(key, deployment, writes, term);
-        for (DeploymentAction action : plan.actions()) {
-            if (!step.act(action)) {
-                return Optional.empty();
+        try {
+            for (DeploymentAction action : plan.actions()) {
+                if (!step.act(action)) {
+                    return step.blocked().isPresent()
+                            ? block(new DeploymentState(deployment, owned), step)
+                            : Optional.empty();
+                }
             }
+        } catch (ApiClientException e) {
+            // The old ReplicaSets may be what fills the quota. A conflict is retried at once.
+            if (!e.isConflict()) {
+                for (DeploymentAction deletion : DeploymentPlan.cleanup(deployment, owned)) {
+                    boolean _ = step.act(deletion);
+                }
+            }
+            throw e;
         }
         return plan.lookAgain();
+    }
+
+    private Optional<Duration> block(DeploymentState state, DeploymentStep step)
+            throws InterruptedException {
+        String message = step.blocked().orElseThrow();
+        DeploymentStatus status = StatusPlan.blocked(state, message, term.clock().instant());
+        if (!status.equals(StatusPlan.current(state.deployment()))) {
+            boolean _ = step.act(new UpdateStatus(status));
+            term.events().warning(state.deployment(), Conditions.SET_MODIFIED, message);
+        }
+        return Optional.of(BLOCKED_CHECK);
     }
 
     private void refuse(ObjectKey key, Deployment deployment) throws InterruptedException {

@@ -64,6 +64,15 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
         return rollingUpdate(state, now);
     }
 
+    /** The deletions beyond the history limit, for a step whose other actions failed. */
+    static List<DeploymentAction> cleanup(Deployment deployment, List<ReplicaSet> owned) {
+        var state = new DeploymentState(deployment, owned);
+        if (deployment.getMetadata().getDeletionTimestamp() == null) {
+            dropHistory(state);
+        }
+        return state.actions();
+    }
+
     /** The ReplicaSet of the Deployment's present template, as it is to be created. */
     static ReplicaSet newReplicaSet(DeploymentState state) {
         Deployment deployment = state.deployment();

@@ -30,6 +30,7 @@ final class DeploymentStep {
     private final ResourceClient<Deployment> deployments;
     private final ResourceClient<ReplicaSet> sets;
     private Deployment deployment;
+    private Optional<String> blocked = Optional.empty();
 
     DeploymentStep(
             ObjectKey key,
@@ -57,6 +58,11 @@ final class DeploymentStep {
             case Annotate(var annotations) -> annotate(annotations);
             case UpdateStatus(DeploymentStatus status) -> updateStatus(status);
         };
+    }
+
+    /** Why no ReplicaSet of the Deployment's template can be created, if an action found that. */
+    Optional<String> blocked() {
+        return blocked;
     }
 
     private void tellScaling(Scaling scaling) {
@@ -95,6 +101,10 @@ final class DeploymentStep {
         if (ours) {
             writes.ofDependents().wrote(key, taken.get());
             return true;
+        }
+        blocked = new NameCollisions(deployment, sets).findProblem(set);
+        if (blocked.isPresent()) {
+            return false;
         }
         DeploymentStatus status = StatusPlan.copy(deployment);
         status.setCollisionCount(Counts.saturated(Counts.orZero(status.getCollisionCount()) + 1L));

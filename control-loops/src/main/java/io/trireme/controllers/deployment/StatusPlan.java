@@ -70,6 +70,13 @@ final class StatusPlan {
         return status;
     }
 
+    /** The status of a rollout that has stopped because its ReplicaSets are being modified. */
+    static DeploymentStatus blocked(DeploymentState state, String message, Instant now) {
+        DeploymentStatus status = counts(state, now);
+        Conditions.set(status, progress("False", Conditions.SET_MODIFIED, message, now));
+        return status;
+    }
+
     /** Counts, availability and the progress of a rollout. */
     static DeploymentStatus rollout(DeploymentState state, Instant now) {
         Deployment deployment = state.deployment();

@@ -11,6 +11,7 @@ import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.OwnWrites;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.ClusterCaches;
+import io.trireme.controllers.loop.AlteredWrites;
 import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
@@ -20,6 +21,7 @@ import io.trireme.controllers.service.ServiceWakeups;
 import io.trireme.controllers.service.Services;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -45,6 +47,7 @@ public final class EndpointsLoop {
     private final LeaderTerm term;
     private final ResourceClient<Endpoints> endpoints;
     private final ResourceClient<Service> services;
+    private final AlteredWrites altered = new AlteredWrites();
 
     private EndpointsLoop(ClusterCaches caches, OwnWrites<Endpoints> writes, LeaderTerm term) {
         this.caches = caches;
@@ -120,8 +123,13 @@ public final class EndpointsLoop {
 
     private void write(ObjectKey key, Endpoints wanted, boolean create)
             throws InterruptedException {
+        if (!create && altered.repeats(wanted, content(wanted))) {
+            return;
+        }
         try {
-            writes.wrote(key, create ? endpoints.create(wanted) : endpoints.update(wanted));
+            Endpoints stored = create ? endpoints.create(wanted) : endpoints.update(wanted);
+            writes.wrote(key, stored);
+            altered.record(stored, content(wanted), content(wanted).equals(content(stored)));
         } catch (ApiClientException e) {
             if (e.isNamespaceTerminating()) {
                 return;
@@ -132,6 +140,11 @@ public final class EndpointsLoop {
             }
             throw e;
         }
+    }
+
+    private static List<Object> content(Endpoints endpoints) {
+        return Arrays.asList(
+                endpoints.getMetadata().getLabels(), Subsets.facts(endpoints.getSubsets()));
     }
 
     private void tell(ObjectKey key, Endpoints wanted, boolean create, String why) {

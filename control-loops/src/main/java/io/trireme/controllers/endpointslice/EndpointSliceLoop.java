@@ -5,9 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.client.ObjectKey;
-import io.trireme.client.ResourceClient;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.ClusterCaches;
 import io.trireme.controllers.loop.ControlLoop;
@@ -19,6 +17,7 @@ import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.service.ManagedSlices;
 import io.trireme.controllers.service.ServiceWakeups;
 import io.trireme.controllers.service.Services;
+import io.trireme.controllers.service.SliceWriter;
 
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +40,7 @@ public final class EndpointSliceLoop {
     private final ClusterCaches caches;
     private final ManagedSlices managed;
     private final LeaderTerm term;
-    private final ResourceClient<EndpointSlice> slices;
+    private final SliceWriter slices;
     private final NodeView nodes;
 
     /** What was told of pods that are left out, which is looked at again and again. */
@@ -51,7 +50,7 @@ public final class EndpointSliceLoop {
         this.caches = caches;
         this.managed = managed;
         this.term = term;
-        this.slices = term.client().resource(EndpointSlice.class);
+        this.slices = managed.writer(term);
         this.nodes =
                 new NodeView() {
                     @Override
@@ -117,7 +116,7 @@ public final class EndpointSliceLoop {
                         .filter(pod -> Services.selects(service, pod))
                         .toList();
         var plan = EndpointSlicePlan.of(service, pods, nodes, managed.of(key));
-        managed.write(slices, key, plan.changes());
+        slices.write(service, plan.changes());
         plan.notices().forEach(notice -> notice.tell(term.events(), service));
         if (plan.leftOut().isEmpty()) {
             told.remove(key);

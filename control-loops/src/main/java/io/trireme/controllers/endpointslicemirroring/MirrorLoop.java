@@ -15,7 +15,7 @@ import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.service.ManagedSlices;
-import io.trireme.controllers.service.SliceChanges;
+import io.trireme.controllers.service.SliceWriter;
 
 import java.time.Duration;
 import java.util.List;
@@ -31,14 +31,14 @@ public final class MirrorLoop {
     private final ManagedSlices managed;
     private final LeaderTerm term;
     private final ResourceClient<Service> services;
-    private final ResourceClient<EndpointSlice> slices;
+    private final SliceWriter slices;
 
     private MirrorLoop(ClusterCaches caches, ManagedSlices managed, LeaderTerm term) {
         this.caches = caches;
         this.managed = managed;
         this.term = term;
         this.services = term.client().resource(Service.class);
-        this.slices = term.client().resource(EndpointSlice.class);
+        this.slices = managed.writer(term);
     }
 
     /** The controller, watching from now on. */
@@ -66,7 +66,7 @@ public final class MirrorLoop {
         if (service.isPresent()
                 && endpoints.filter(one -> MirrorPlan.isMirrored(one, service.get())).isPresent()) {
             var plan = MirrorPlan.of(endpoints.get(), existing);
-            managed.write(slices, key, plan.changes());
+            slices.write(endpoints.get(), plan.changes());
             if (plan.skipped() > 0 && !plan.changes().isEmpty()) {
                 tellSkipped(endpoints.get(), plan.skipped());
             }
@@ -77,7 +77,7 @@ public final class MirrorLoop {
             if (service.isEmpty() && services.find(key).isPresent()) {
                 return Optional.of(OwnerWrites.CACHE_WAIT);
             }
-            managed.write(slices, key, SliceChanges.delete(existing));
+            slices.delete(key, existing);
         }
         return Optional.empty();
     }

@@ -12,14 +12,17 @@ import io.trireme.api.pod.LabelMatcher;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
+import io.trireme.client.events.EventRecorder;
 import io.trireme.controllers.cache.ClusterCaches;
 import io.trireme.controllers.history.HistoryPlan.Place;
+import io.trireme.controllers.loop.AdmissionBrake;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Claims;
 import io.trireme.controllers.workload.Owners;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -37,6 +40,8 @@ public final class RevisionHistory<O extends HasMetadata> {
     private final ResourceClient<O> owners;
     private final ResourceClient<ControllerRevision> revisions;
     private final String hashLabel;
+    private final EventRecorder events;
+    private final AdmissionBrake brake;
 
     /**
      * @param hashLabel the label that carries the hash of a revision's template
@@ -44,6 +49,8 @@ public final class RevisionHistory<O extends HasMetadata> {
     public RevisionHistory(
             WorkloadCaches<O> caches, LeaderTerm term, Class<O> kind, String hashLabel) {
         this.caches = requireNonNull(caches, "caches");
+        this.events = term.events();
+        this.brake = new AdmissionBrake(term);
         this.owners = term.client().resource(kind);
         this.revisions = term.client().resource(ControllerRevision.class);
         this.hashLabel = requireNonNull(hashLabel, "hashLabel");
@@ -54,13 +61,17 @@ public final class RevisionHistory<O extends HasMetadata> {
      *
      * @param reference what makes the owner a revision's controller
      * @param collisionCount of its status; absent means none
+     * @param used whether pods or the status still refer to a revision
+     * @param historyLimit unused revisions to keep; absent means 10
      */
     public record Workload<O extends HasMetadata>(
             O owner,
             OwnerReference reference,
             LabelSelector selector,
             PodTemplateSpec template,
-            Integer collisionCount) {}
+            Integer collisionCount,
+            Predicate<ControllerRevision> used,
+            Integer historyLimit) {}
 
     /** Adopts what belongs to a living workload and sees to it that its template is the newest. */
     public Versions record(Workload<O> workload) throws InterruptedException {
@@ -84,19 +95,31 @@ public final class RevisionHistory<O extends HasMetadata> {
                 known.add(renumbered);
                 yield new Versions(renumbered, known, collisions);
             }
-            case Place.Missing(long number) -> create(workload, number, collisions, known);
+            case Place.Missing(long number) -> {
+                try {
+                    yield create(workload, number, collisions, known);
+                } catch (ApiClientException e) {
+                    // The old revisions may be what fills the quota.
+                    truncate(workload, known, workload.used());
+                    throw e;
+                }
+            }
         };
     }
 
-    /** Deletes the oldest revisions that nothing uses, beyond the limit (absent: 10). */
-    public void truncate(
-            O owner, Versions versions, Predicate<ControllerRevision> used, Integer limit)
+    /** Deletes the oldest revisions that nothing uses, beyond the limit. */
+    public void truncate(Workload<O> workload, Versions versions) throws InterruptedException {
+        truncate(workload, versions.all(), workload.used().or(versions.present()::equals));
+    }
+
+    private void truncate(
+            Workload<O> workload,
+            Collection<ControllerRevision> all,
+            Predicate<ControllerRevision> kept)
             throws InterruptedException {
-        Predicate<ControllerRevision> kept =
-                revision -> revision.equals(versions.present()) || used.test(revision);
-        for (var surplus : HistoryPlan.surplus(versions.all(), kept, limit)) {
+        for (var surplus : HistoryPlan.surplus(all, kept, workload.historyLimit())) {
             if (revisions.delete(surplus)) {
-                caches.revisionWrites().deleted(ObjectKey.of(owner), surplus);
+                caches.revisionWrites().deleted(ObjectKey.of(workload.owner()), surplus);
             }
         }
     }
@@ -128,9 +151,22 @@ public final class RevisionHistory<O extends HasMetadata> {
     private Optional<ControllerRevision> createOrFind(
             Workload<O> workload, ControllerRevision wanted) throws InterruptedException {
         try {
-            return Optional.of(revisions.create(wanted));
+            return Optional.of(
+                    brake.create(
+                            workload.owner(),
+                            revisions,
+                            wanted,
+                            stored ->
+                                    ClaimPlan.claims(workload.owner(), workload.selector(), stored)
+                                            && HistoryPlan.holds(stored, workload.template())));
         } catch (ApiClientException e) {
             if (!e.isAlreadyExists()) {
+                if (!e.isNamespaceTerminating()) {
+                    events.warning(
+                            workload.owner(),
+                            "FailedCreate",
+                            "Error creating ControllerRevision: " + e.getMessage());
+                }
                 throw e;
             }
             Optional<ControllerRevision> taken = revisions.find(ObjectKey.of(wanted));

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Counts;
 import io.trireme.controllers.workload.Finalizers;
 import io.trireme.controllers.workload.Owners;
@@ -44,6 +45,14 @@ final class JobPods {
     /** The completion index; empty for a pod without a valid one. */
     static OptionalInt index(Pod pod) {
         return number(pod, INDEX);
+    }
+
+    /**
+     * Whether a pod that was just created counts for the Job, and for the index it was meant for.
+     */
+    static boolean recognized(Job job, Pod wanted, Pod stored) {
+        return ClaimPlan.claims(job, job.getSpec().getSelector(), stored)
+                && (index(wanted).isEmpty() || index(wanted).equals(index(stored)));
     }
 
     /** Failures of earlier pods of the same index that counted. */

@@ -10,6 +10,8 @@ import io.trireme.client.ObjectList;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
 import io.trireme.controllers.cache.ClusterCaches;
+import io.trireme.controllers.loop.AdmissionBrake;
+import io.trireme.controllers.loop.Failures;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnedPods;
 import io.trireme.controllers.loop.OwnerWrites;
@@ -33,6 +35,7 @@ final class JobReconciler {
     private final Informer<Pod> podCache;
     private final OwnerWrites<Job, Pod> writes;
     private final LeaderTerm term;
+    private final AdmissionBrake brake;
     private final ResourceClient<Job> jobs;
     private final ResourceClient<Pod> pods;
     private final TrackingFinalizer finalizer;
@@ -53,6 +56,7 @@ final class JobReconciler {
         this.podCache = podCache;
         this.writes = writes;
         this.term = term;
+        this.brake = new AdmissionBrake(term);
         this.calls = calls;
         this.jobs = term.client().resource(Job.class);
         this.pods = term.client().resource(Pod.class);
@@ -61,7 +65,14 @@ final class JobReconciler {
     }
 
     Optional<Duration> reconcile(ObjectKey key) throws InterruptedException {
-        strays.release(key);
+        var failures = new Failures();
+        failures.attempt(() -> strays.release(key));
+        Optional<Duration> again = reconcileJob(key);
+        failures.throwFirst();
+        return again;
+    }
+
+    private Optional<Duration> reconcileJob(ObjectKey key) throws InterruptedException {
         Optional<Job> cached = jobCache.find(key).filter(JobState::open);
         if (cached.isEmpty()) {
             known.remove(key);
@@ -147,7 +158,13 @@ final class JobReconciler {
 
     private int create(Job job, JobPlan plan, List<RuntimeException> failures)
             throws InterruptedException {
-        var outcome = ownedPods(job).create(plan.create(), calls);
+        var outcome =
+                ownedPods(job)
+                        .create(
+                                plan.create(),
+                                calls,
+                                brake,
+                                (wanted, stored) -> JobPods.recognized(job, wanted, stored));
         failures.addAll(outcome.failures());
         return outcome.results().size();
     }

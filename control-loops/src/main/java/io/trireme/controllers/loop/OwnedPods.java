@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -46,12 +47,20 @@ public final class OwnedPods {
     /**
      * Creates pods in batches until one fails. In a namespace that is being deleted the first
      * refusal ends it, and is no failure: nothing can be made there, and nothing is wrong.
+     *
+     * @param recognized whether the controller takes a stored pod (second) for the wanted one
+     *     (first)
      */
-    public SlowStart.Outcome<Pod> create(List<Pod> wanted, SlowStart calls)
+    public SlowStart.Outcome<Pod> create(
+            List<Pod> wanted,
+            SlowStart calls,
+            AdmissionBrake brake,
+            BiPredicate<Pod, Pod> recognized)
             throws InterruptedException {
         List<Callable<Pod>> creations = new ArrayList<>();
         // By index, so that a lazy list builds only the pods that are tried.
-        IntStream.range(0, wanted.size()).forEach(i -> creations.add(() -> create(wanted.get(i))));
+        IntStream.range(0, wanted.size())
+                .forEach(i -> creations.add(() -> create(wanted.get(i), brake, recognized)));
         SlowStart.Outcome<Pod> outcome = calls.run(creations);
         return new SlowStart.Outcome<>(
                 outcome.results(),
@@ -63,9 +72,10 @@ public final class OwnedPods {
         return failure instanceof ApiClientException refusal && refusal.isNamespaceTerminating();
     }
 
-    private Pod create(Pod pod) throws InterruptedException {
+    private Pod create(Pod pod, AdmissionBrake brake, BiPredicate<Pod, Pod> recognized)
+            throws InterruptedException {
         try {
-            Pod created = pods.create(pod);
+            Pod created = brake.create(owner, pods, pod, stored -> recognized.test(pod, stored));
             writes.wrote(key(), created);
             term.events()
                     .normal(

@@ -18,6 +18,9 @@ import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.loop.TerminatingNamespaces;
 import io.trireme.controllers.workload.Finalizers;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -31,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class NamespaceLoop {
     public static final String NAME = "namespace-controller";
 
+    private static final Logger log = LoggerFactory.getLogger(NamespaceLoop.class);
     private static final String FINALIZER = "kubernetes";
 
     private final LeaderTerm term;
@@ -112,7 +116,7 @@ public final class NamespaceLoop {
                         before.filter(Remainder::complete)
                                 .map(Remainder::resources)
                                 .orElse(Set.of()));
-        namespace = writeConditions(namespace, sweep);
+        namespace = writeConditionsIfAllowed(namespace, sweep);
         if (!sweep.clean()) {
             var remainder = Remainder.of(sweep, before, began, late);
             remainders.put(name, remainder);
@@ -124,6 +128,23 @@ public final class NamespaceLoop {
         }
         finish(namespace);
         return Optional.empty();
+    }
+
+    /** The conditions only inform: a policy that rejects them must not hold an empty namespace. */
+    private Namespace writeConditionsIfAllowed(Namespace namespace, Sweep sweep)
+            throws InterruptedException {
+        try {
+            return writeConditions(namespace, sweep);
+        } catch (ApiClientException e) {
+            if (e.isConflict() || !sweep.clean()) {
+                throw e;
+            }
+            log.atWarn()
+                    .addKeyValue("namespace", namespace.getMetadata().getName())
+                    .addKeyValue("reason", e.getMessage())
+                    .log("conditions of an empty namespace were not written");
+            return namespace;
+        }
     }
 
     private Namespace writeConditions(Namespace namespace, Sweep sweep)

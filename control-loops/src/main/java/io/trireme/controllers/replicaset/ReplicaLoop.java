@@ -12,6 +12,7 @@ import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.ClusterCaches;
+import io.trireme.controllers.loop.AdmissionBrake;
 import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.EarlierTerms;
 import io.trireme.controllers.loop.Handlers;
@@ -46,6 +47,7 @@ public final class ReplicaLoop<T extends HasMetadata> {
 
     private final Known<T> known;
     private final LeaderTerm term;
+    private final AdmissionBrake brake;
     private final EarlierTerms<T> earlier;
     private final ResourceClient<T> owners;
     private final ResourceClient<Pod> pods;
@@ -61,6 +63,7 @@ public final class ReplicaLoop<T extends HasMetadata> {
     private ReplicaLoop(Known<T> known, LeaderTerm term) {
         this.known = known;
         this.term = term;
+        this.brake = new AdmissionBrake(term);
         this.earlier =
                 new EarlierTerms<>(
                         term,
@@ -175,7 +178,13 @@ public final class ReplicaLoop<T extends HasMetadata> {
             Pod pod =
                     PodTemplates.newPod(
                             owner, known.kind().reference(owner), set.getSpec().getTemplate());
-            return actor.create(Collections.nCopies(plan.create(), pod), slowStart).failures();
+            return actor.create(
+                            Collections.nCopies(plan.create(), pod),
+                            slowStart,
+                            brake,
+                            (_, stored) ->
+                                    ClaimPlan.claims(owner, set.getSpec().getSelector(), stored))
+                    .failures();
         }
         if (plan.delete().isEmpty()) {
             return List.of();

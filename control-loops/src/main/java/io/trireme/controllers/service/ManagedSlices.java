@@ -1,13 +1,12 @@
 package io.trireme.controllers.service;
 
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
-import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
-import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.OwnWrites;
 import io.trireme.controllers.cache.ClusterCaches;
 import io.trireme.controllers.loop.Handlers;
+import io.trireme.controllers.loop.LeaderTerm;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -64,33 +63,9 @@ public final class ManagedSlices {
         return labels != null && managedBy.equals(labels.get(SliceTemplate.MANAGED_BY_LABEL));
     }
 
-    /**
-     * Writes until all is done or something is gone that was to be changed: the cache will show it
-     * and wake the Service again. Slices that an interrupted write leaves over are found by the
-     * next plan.
-     *
-     * @param slices fenced by the term
-     */
-    public void write(ResourceClient<EndpointSlice> slices, ObjectKey service, SliceChanges changes)
-            throws InterruptedException {
-        try {
-            for (EndpointSlice slice : changes.create()) {
-                writes.wrote(service, slices.create(slice));
-            }
-            for (EndpointSlice slice : changes.update()) {
-                writes.wrote(service, slices.update(slice));
-            }
-            for (EndpointSlice slice : changes.delete()) {
-                if (slices.delete(slice)) {
-                    writes.deleted(service, slice);
-                }
-            }
-        } catch (ApiClientException e) {
-            boolean goneAnyway = e.isNotFound() || e.isNamespaceTerminating();
-            if (!goneAnyway) {
-                throw e;
-            }
-        }
+    /** The writer for a term. */
+    public SliceWriter writer(LeaderTerm term) {
+        return new SliceWriter(writes, term);
     }
 
     /** Drops what is known of a Service that is gone. */

@@ -16,16 +16,11 @@ import java.util.Optional;
  */
 public record SliceChanges(
         List<EndpointSlice> create, List<EndpointSlice> update, List<EndpointSlice> delete) {
-    public static final SliceChanges NONE = delete(List.of());
 
     public SliceChanges {
         create = List.copyOf(create);
         update = List.copyOf(update);
         delete = List.copyOf(delete);
-    }
-
-    public static SliceChanges delete(List<EndpointSlice> slices) {
-        return new SliceChanges(List.of(), List.of(), slices);
     }
 
     /**

@@ -12,6 +12,7 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.OwnWrites;
+import io.trireme.controllers.loop.AdmissionBrake;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.statefulset.PodWork.AwaitClaim;
 import io.trireme.controllers.statefulset.PodWork.CreateClaim;
@@ -20,6 +21,7 @@ import io.trireme.controllers.statefulset.PodWork.DeletePod;
 import io.trireme.controllers.statefulset.PodWork.OwnClaim;
 import io.trireme.controllers.statefulset.PodWork.Step;
 import io.trireme.controllers.statefulset.PodWork.UpdatePod;
+import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.MetadataLists;
 
 import java.util.List;
@@ -35,13 +37,15 @@ final class StatefulPods {
     private final StatefulSet set;
     private final OwnWrites<Pod> writes;
     private final LeaderTerm term;
+    private final AdmissionBrake brake;
     private final ResourceClient<Pod> pods;
     private final ResourceClient<PersistentVolumeClaim> claims;
 
     /**
      * @param writes to pods, by their set's key
      */
-    StatefulPods(StatefulSet set, OwnWrites<Pod> writes, LeaderTerm term) {
+    StatefulPods(StatefulSet set, OwnWrites<Pod> writes, LeaderTerm term, AdmissionBrake brake) {
+        this.brake = brake;
         this.set = set;
         this.writes = writes;
         this.term = term;
@@ -102,7 +106,15 @@ final class StatefulPods {
 
     private Pod create(Pod pod) throws InterruptedException {
         try {
-            Pod created = pods.create(pod);
+            Pod created =
+                    brake.create(
+                            set,
+                            pods,
+                            pod,
+                            stored ->
+                                    ClaimPlan.claims(set, set.getSpec().getSelector(), stored)
+                                            && PodIdentity.revision(stored)
+                                                    .equals(PodIdentity.revision(pod)));
             wrote("Create", created);
             return created;
         } catch (ApiClientException e) {

@@ -19,8 +19,10 @@ import io.trireme.controllers.history.RevisionHistory.Workload;
 import io.trireme.controllers.history.TemplateData;
 import io.trireme.controllers.history.Versions;
 import io.trireme.controllers.history.WorkloadCaches;
+import io.trireme.controllers.loop.AdmissionBrake;
 import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.EarlierTerms;
+import io.trireme.controllers.loop.Failures;
 import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnerWaker;
@@ -55,6 +57,7 @@ public final class StatefulSetLoop {
 
     private final StatefulSetCaches caches;
     private final LeaderTerm term;
+    private final AdmissionBrake brake;
     private final EarlierTerms<StatefulSet> earlier;
     private final ResourceClient<StatefulSet> sets;
     private final ResourceClient<Pod> pods;
@@ -64,6 +67,7 @@ public final class StatefulSetLoop {
     private StatefulSetLoop(StatefulSetCaches caches, LeaderTerm term) {
         this.caches = caches;
         this.term = term;
+        this.brake = new AdmissionBrake(term);
         this.earlier =
                 new EarlierTerms<>(
                         term,
@@ -143,7 +147,8 @@ public final class StatefulSetLoop {
     /** One step towards what the set asks for; the status tells how far it is, even on failure. */
     private Optional<Duration> advance(StatefulSet set, List<Pod> owned)
             throws InterruptedException {
-        Versions versions = history.record(workload(set));
+        Workload<StatefulSet> workload = workload(set, owned);
+        Versions versions = history.record(workload);
         ControllerRevision current =
                 Optional.ofNullable(set.getStatus())
                         .flatMap(status -> versions.find(status.getCurrentRevision()))
@@ -155,33 +160,36 @@ public final class StatefulSetLoop {
                         version(versions.present()),
                         owned,
                         caches.claims(set, owned));
-        List<PodWork> plan = StatefulSetPlan.of(state, term.clock().instant());
+        var plan = StatefulSetPlan.of(state, term.clock().instant());
         if (!plan.isEmpty() && !earlier.shown(set, set.getSpec().getSelector(), owned)) {
             return Optional.of(OwnerWrites.CACHE_WAIT);
         }
         Map<String, Pod> podsByName = new TreeMap<>();
         owned.forEach(pod -> podsByName.put(pod.getMetadata().getName(), pod));
-        List<RuntimeException> failures = act(state, plan, podsByName);
+        var failures = new Failures();
+        failures.addAll(act(state, plan, podsByName));
+        failures.attempt(() -> history.truncate(workload, versions));
         var revisions =
                 new Revisions(
                         current.getMetadata().getName(),
                         versions.present().getMetadata().getName(),
                         versions.collisionCount());
         Optional<Duration> lookAgain = updateStatus(set, revisions, podsByName.values());
-        if (!failures.isEmpty()) {
-            throw failures.getFirst();
-        }
-        truncate(set, versions, current, owned);
+        failures.throwFirst();
         return lookAgain;
     }
 
-    private static Workload<StatefulSet> workload(StatefulSet set) {
+    private static Workload<StatefulSet> workload(StatefulSet set, List<Pod> owned) {
+        Set<String> used = owned.stream().map(PodIdentity::revision).collect(Collectors.toSet());
+        used.add(Revisions.stored(set).current());
         return new Workload<>(
                 set,
                 PodIdentity.reference(set),
                 set.getSpec().getSelector(),
                 set.getSpec().getTemplate(),
-                set.getStatus() == null ? null : set.getStatus().getCollisionCount());
+                set.getStatus() == null ? null : set.getStatus().getCollisionCount(),
+                revision -> used.contains(revision.getMetadata().getName()),
+                set.getSpec().getRevisionHistoryLimit());
     }
 
     private static Version version(ControllerRevision revision) {
@@ -195,16 +203,28 @@ public final class StatefulSetLoop {
      * @return failures
      */
     private List<RuntimeException> act(
-            StatefulSetState state, List<PodWork> plan, Map<String, Pod> podsByName)
+            StatefulSetState state, StatefulSetPlan plan, Map<String, Pod> podsByName)
             throws InterruptedException {
-        var actor = new StatefulPods(state.set(), caches.own().writes().ofDependents(), term);
-        List<Callable<Optional<Pod>>> calls = new ArrayList<>();
-        IntStream.range(0, plan.size()).forEach(i -> calls.add(() -> actor.act(plan.get(i))));
-        var outcome = state.ordered() ? SlowStart.inOrder(calls) : slowStart.run(calls);
-        outcome.results().stream()
-                .flatMap(Optional::stream)
-                .forEach(pod -> podsByName.put(pod.getMetadata().getName(), pod));
-        return outcome.failures();
+        var actor =
+                new StatefulPods(state.set(), caches.own().writes().ofDependents(), term, brake);
+        var changes = calls(actor, plan.changes());
+        var changed = state.ordered() ? SlowStart.inOrder(changes) : slowStart.runAll(changes);
+        boolean blocked = state.ordered() && !changed.failures().isEmpty();
+        var created = slowStart.run(calls(actor, blocked ? List.of() : plan.creations()));
+        List<RuntimeException> failures = new ArrayList<>();
+        for (var outcome : List.of(changed, created)) {
+            outcome.results().stream()
+                    .flatMap(Optional::stream)
+                    .forEach(pod -> podsByName.put(pod.getMetadata().getName(), pod));
+            failures.addAll(outcome.failures());
+        }
+        return failures;
+    }
+
+    private static List<Callable<Optional<Pod>>> calls(StatefulPods actor, List<PodWork> work) {
+        return IntStream.range(0, work.size())
+                .<Callable<Optional<Pod>>>mapToObj(i -> () -> actor.act(work.get(i)))
+                .toList();
     }
 
     private Optional<Duration> updateStatus(
@@ -216,17 +236,5 @@ public final class StatefulSetLoop {
             caches.own().writes().ofOwner().wrote(ObjectKey.of(set), sets.updateStatus(changed));
         }
         return plan.lookAgain();
-    }
-
-    private void truncate(
-            StatefulSet set, Versions versions, ControllerRevision current, List<Pod> owned)
-            throws InterruptedException {
-        Set<String> used = owned.stream().map(PodIdentity::revision).collect(Collectors.toSet());
-        used.add(current.getMetadata().getName());
-        history.truncate(
-                set,
-                versions,
-                revision -> used.contains(revision.getMetadata().getName()),
-                set.getSpec().getRevisionHistoryLimit());
     }
 }

@@ -16,7 +16,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The next work for the pods of a StatefulSet: first the wanted ones, lowest ordinal first, then
@@ -27,21 +26,35 @@ final class StatefulSetPlan {
     private final StatefulSetState state;
     private final Instant now;
 
-    /** Suppliers, so that new pods and claims are built only when their turn comes. */
-    private final List<Supplier<PodWork>> work = new ArrayList<>();
+    private final List<PodWork> work = new ArrayList<>();
+    private final List<Long> missing = new ArrayList<>();
 
     private StatefulSetPlan(StatefulSetState state, Instant now) {
         this.state = state;
         this.now = now;
     }
 
-    /** What is to be done now, in this order; what follows shows when the pods have changed. */
-    static List<PodWork> of(StatefulSetState state, Instant now) {
+    /** What is to be done now; what follows shows when the pods have changed. */
+    static StatefulSetPlan of(StatefulSetState state, Instant now) {
         var plan = new StatefulSetPlan(state, now);
         if (plan.keepWanted() && plan.removeSurplus()) {
             plan.updateOutdated();
         }
-        return LazyList.of(plan.work, Supplier::get);
+        return plan;
+    }
+
+    /** The work on pods that exist, in this order. It goes first: deletions free quota. */
+    List<PodWork> changes() {
+        return List.copyOf(work);
+    }
+
+    /** The new pods, lowest ordinal first; each is built only when its turn comes. */
+    List<PodWork> creations() {
+        return LazyList.of(missing, this::creation);
+    }
+
+    boolean isEmpty() {
+        return work.isEmpty() && missing.isEmpty();
     }
 
     /** True when what comes next may begin. */
@@ -68,7 +81,7 @@ final class StatefulSetPlan {
                         .flatMap(name -> state.claim(name).stream())
                         .anyMatch(claim -> ClaimTemplates.leaves(state.set(), podName, claim));
         if (!claimLeaves) {
-            work.add(() -> creation(ordinal));
+            missing.add(ordinal);
         }
     }
 
@@ -211,7 +224,7 @@ final class StatefulSetPlan {
 
     private void add(Pod pod, List<Step> steps) {
         if (!steps.isEmpty()) {
-            work.add(() -> new PodWork(pod, steps));
+            work.add(new PodWork(pod, steps));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.trireme.controllers.workload;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.trireme.api.pod.LabelMatcher;
 
@@ -21,6 +22,12 @@ public record ClaimPlan<T extends HasMetadata>(List<T> owned, List<T> adopt, Lis
         owned = List.copyOf(owned);
         adopt = List.copyOf(adopt);
         release = List.copyOf(release);
+    }
+
+    /** Whether the owner keeps or adopts an object. */
+    public static boolean claims(HasMetadata owner, LabelSelector selector, HasMetadata object) {
+        ClaimPlan<HasMetadata> plan = of(owner, LabelMatcher.of(selector), List.of(object));
+        return !plan.owned().isEmpty() || !plan.adopt().isEmpty();
     }
 
     /** Sorts the candidates (all of the owner's namespace). A dying owner adopts nothing. */

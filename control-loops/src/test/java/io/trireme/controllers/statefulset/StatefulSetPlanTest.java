@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 class StatefulSetPlanTest {
     @ParameterizedTest(name = "{0}")
@@ -43,21 +44,21 @@ class StatefulSetPlanTest {
     void stepOfTheLargestParallelSetIsOneBurst(String more) {
         var state = StatefulSetCase.state("replicas=2147483647 parallel claims " + more, "", "");
 
-        assertEquals(500, StatefulSetPlan.of(state, NOW).size());
+        assertEquals(500, StatefulSetPlan.of(state, NOW).creations().size());
     }
 
     @Test
     void podsBeyondTheBurstAreStillKept() {
         String work = planned("replicas=2147483647 parallel", "9000:failed", "");
 
-        assertTrue(work.endsWith("create 499 new; delete 9000"), work);
+        assertTrue(work.startsWith("delete 9000; create 0 new"), work);
     }
 
     @Test
     void newPodCarriesItsIdentity() {
         var state = StatefulSetCase.state("replicas=1 start=4 claims", "", "");
 
-        Pod pod = StatefulSetPlan.of(state, NOW).getFirst().pod();
+        Pod pod = StatefulSetPlan.of(state, NOW).creations().getFirst().pod();
 
         assertEquals("db-4", pod.getMetadata().getName());
         assertEquals(
@@ -75,7 +76,8 @@ class StatefulSetPlanTest {
     }
 
     private static String planned(String set, String pods, String claims) {
-        return StatefulSetPlan.of(StatefulSetCase.state(set, pods, claims), NOW).stream()
+        var plan = StatefulSetPlan.of(StatefulSetCase.state(set, pods, claims), NOW);
+        return Stream.concat(plan.changes().stream(), plan.creations().stream())
                 .map(StatefulSetPlanTest::describe)
                 .collect(Collectors.joining("; "));
     }
