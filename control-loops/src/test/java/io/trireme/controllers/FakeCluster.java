@@ -1,5 +1,7 @@
 package io.trireme.controllers;
 
+import static org.awaitility.Awaitility.await;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.codahale.metrics.MetricRegistry;
@@ -56,6 +58,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -150,6 +153,18 @@ final class FakeCluster implements AutoCloseable {
         return server.stored(type).stream()
                 .filter(one -> one.getMetadata().getName().equals(name))
                 .findFirst();
+    }
+
+    /** Waits until nothing has been written for a moment. */
+    void awaitNoWrites() {
+        var last = new AtomicLong(-1);
+        await().pollInterval(Duration.ofMillis(300))
+                .atMost(Duration.ofSeconds(30))
+                .until(
+                        () -> {
+                            long revision = server.revision();
+                            return last.getAndSet(revision) == revision;
+                        });
     }
 
     private Optional<Duration> run(ObjectKey key) throws InterruptedException {

@@ -154,7 +154,7 @@ class HorizontalPodAutoscalerControllerTest {
                         new MetadataCaches(cluster.client, informers, new Random(1), registry);
                 var events =
                         ApiEventRecorder.open(cluster.client, "test", "", now::get, registry)) {
-            var term = new LeaderTerm(cluster.client, events, now::get);
+            var term = new LeaderTerm(cluster.client, events, now::get, now::get);
             ControlLoop loop =
                     HorizontalPodAutoscalerLoop.of(
                             informers.informer(Pod.class),

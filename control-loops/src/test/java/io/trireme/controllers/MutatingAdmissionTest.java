@@ -2,7 +2,6 @@ package io.trireme.controllers;
 
 import static io.trireme.controllers.Shop.eventually;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,10 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -63,7 +60,7 @@ class MutatingAdmissionTest {
 
         try (var _ = openManager()) {
             eventually(() -> assertBlocked("An admission webhook or policy changes"));
-            awaitNoWrites();
+            cluster.awaitNoWrites();
             assertEquals(1, cluster.server.stored(ReplicaSet.class).size());
 
             cluster.mutators.clear();
@@ -82,7 +79,7 @@ class MutatingAdmissionTest {
 
         try (var _ = openManager()) {
             eventually(() -> assertBlocked("3 replica sets for this pod template"));
-            awaitNoWrites();
+            cluster.awaitNoWrites();
             assertEquals(3, cluster.server.stored(ReplicaSet.class).size());
         }
     }
@@ -130,7 +127,7 @@ Service     | endpointslices      | /addressType
                                     shop.messages(reason)
                                             .getFirst()
                                             .contains("an admission webhook or policy changed")));
-            awaitNoWrites();
+            cluster.awaitNoWrites();
 
             List<ApiCall> calls = cluster.server.calls();
             // A second attempt comes after 10 s, which a busy machine may reach.
@@ -169,7 +166,7 @@ Service     | endpointslices      | /addressType
 
         try (var _ = openManager()) {
             awaitAddresses(1);
-            awaitNoWrites();
+            cluster.awaitNoWrites();
             shop.patch(Deployment.class, "web", "{\"spec\":{\"replicas\":2}}");
             awaitAddresses(2);
         }
@@ -211,16 +208,5 @@ Service     | endpointslices      | /addressType
                                 .put(pointer.last().getMatchingProperty(), value.get());
                     }
                 });
-    }
-
-    private void awaitNoWrites() {
-        var last = new AtomicLong(-1);
-        await().pollInterval(Duration.ofMillis(300))
-                .atMost(Duration.ofSeconds(30))
-                .until(
-                        () -> {
-                            long revision = cluster.server.revision();
-                            return last.getAndSet(revision) == revision;
-                        });
     }
 }

@@ -148,7 +148,7 @@ class RehearsalTest {
         ControlLoop loop = DaemonSetLoop.of(ClusterCaches.of(caches), caches, 1, metrics);
         informers.start();
         Instant now = Instant.now();
-        var term = new LeaderTerm(cluster.client, EventRecorder.NONE, () -> now);
+        var term = new LeaderTerm(cluster.client, EventRecorder.NONE, () -> now, () -> now);
         try (var _ = loop.start(term)) {
             eventually(() -> assertEquals(1, cluster.server.stored(Pod.class).size()));
         }

@@ -38,6 +38,12 @@ import java.util.stream.Collectors;
 public final class CronJobLoop {
     public static final String NAME = "cronjob-controller";
 
+    /** The key that checks the wall clock: a step invalidates every delay in the queue. */
+    private static final ObjectKey CLOCK = new ObjectKey("", "");
+
+    private static final Duration CLOCK_CHECK = Duration.ofSeconds(1);
+
+    private final WorkQueue<ObjectKey> queue;
     private final Informer<CronJob> cronJobCache;
     private final Informer<Job> jobCache;
     private final OwnerWrites<CronJob, Job> writes;
@@ -46,6 +52,9 @@ public final class CronJobLoop {
     private final ResourceClient<CronJob> cronJobs;
     private final ResourceClient<Job> jobs;
     private final Map<ObjectKey, Schedule> schedules = new ConcurrentHashMap<>();
+
+    /** How far the wall clock was ahead of the steady one when all CronJobs were last queued. */
+    private volatile Duration clockOffset = Duration.ZERO;
 
     /**
      * What a CronJob asks for.
@@ -66,15 +75,19 @@ public final class CronJobLoop {
                 return asked;
             }
             boolean same = schedule.equals(asked.schedule) && timeZone.equals(asked.timeZone);
-            return same ? this : new Schedule(uid, asked.schedule, asked.timeZone, now);
+            return same && !since.isAfter(now)
+                    ? this
+                    : new Schedule(uid, asked.schedule, asked.timeZone, now);
         }
     }
 
     private CronJobLoop(
+            WorkQueue<ObjectKey> queue,
             Informer<CronJob> cronJobCache,
             Informer<Job> jobCache,
             OwnerWrites<CronJob, Job> writes,
             LeaderTerm term) {
+        this.queue = queue;
         this.cronJobCache = cronJobCache;
         this.jobCache = jobCache;
         this.writes = writes;
@@ -102,10 +115,17 @@ public final class CronJobLoop {
                 NAME,
                 workers,
                 queue,
-                term -> new CronJobLoop(cronJobs, caches.jobs(), writes, term)::reconcile);
+                term -> {
+                    queue.add(CLOCK);
+                    return new CronJobLoop(queue, cronJobs, caches.jobs(), writes, term)::reconcile;
+                });
     }
 
     private Optional<Duration> reconcile(ObjectKey key) throws InterruptedException {
+        if (key.equals(CLOCK)) {
+            wakeAllAfterClockStep();
+            return Optional.of(CLOCK_CHECK);
+        }
         if (cronJobCache.find(key).isEmpty()) {
             writes.forget(key);
             schedules.remove(key);
@@ -142,6 +162,14 @@ public final class CronJobLoop {
         }
         failures.throwFirst();
         return plan.lookAgain();
+    }
+
+    private void wakeAllAfterClockStep() {
+        Duration offset = Duration.between(term.steady().instant(), term.clock().instant());
+        if (offset.minus(clockOffset).abs().compareTo(CLOCK_CHECK) > 0) {
+            clockOffset = offset;
+            cronJobCache.list().forEach(cronJob -> queue.add(ObjectKey.of(cronJob)));
+        }
     }
 
     private void replaceAndStart(ObjectKey key, CronJob cronJob, CronJobPlan plan)

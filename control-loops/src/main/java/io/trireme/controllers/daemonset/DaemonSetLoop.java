@@ -28,9 +28,12 @@ import io.trireme.controllers.loop.OwnedPods;
 import io.trireme.controllers.loop.OwnerWaker;
 import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.loop.QueueLoop;
+import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Claims;
 import io.trireme.controllers.workload.Counts;
+import io.trireme.controllers.workload.ReadyTimes;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -48,6 +51,7 @@ public final class DaemonSetLoop {
     private final Informer<Node> nodes;
     private final FailureBackoff backoff = new FailureBackoff();
     private final LeaderTerm term;
+    private final Timelines<ObjectKey> timelines;
     private final AdmissionBrake brake;
     private final EarlierTerms<DaemonSet> earlier;
     private final ResourceClient<DaemonSet> sets;
@@ -58,6 +62,7 @@ public final class DaemonSetLoop {
         this.caches = caches;
         this.nodes = nodes;
         this.term = term;
+        this.timelines = new Timelines<>(term);
         this.brake = new AdmissionBrake(term);
         this.earlier =
                 new EarlierTerms<>(
@@ -108,6 +113,7 @@ public final class DaemonSetLoop {
         Optional<DaemonSet> cached = caches.workloads().find(key);
         if (cached.isEmpty()) {
             caches.forget(key);
+            timelines.forget(key);
             return Optional.empty();
         }
         DaemonSet set = cached.get();
@@ -130,8 +136,10 @@ public final class DaemonSetLoop {
         if (!earlier.shown(set, set.getSpec().getSelector(), owned)) {
             return Optional.of(OwnerWrites.CACHE_WAIT);
         }
-        Instant now = term.clock().instant();
-        var state = new DaemonSetState(set, hash(versions.present()), nodes.list(), owned);
+        Timeline time = timelines.begin(ObjectKey.of(set));
+        Instant now = time.wall();
+        List<Pod> timed = ReadyTimes.corrected(owned, set.getSpec().getMinReadySeconds(), time);
+        var state = new DaemonSetState(set, hash(versions.present()), nodes.list(), timed);
         var step = new DaemonSetStep(state, actor, brake, backoff, term, now);
         var failures = new Failures();
         failures.addAll(step.act());

@@ -21,6 +21,7 @@ import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnerWaker;
 import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.loop.QueueLoop;
+import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Claims;
 import io.trireme.controllers.workload.Counts;
@@ -40,6 +41,7 @@ public final class DeploymentLoop {
     private final ClusterCaches caches;
     private final OwnerWrites<Deployment, ReplicaSet> writes;
     private final LeaderTerm term;
+    private final Timelines<ObjectKey> timelines;
     private final ResourceClient<Deployment> deployments;
     private final ResourceClient<ReplicaSet> sets;
 
@@ -48,6 +50,7 @@ public final class DeploymentLoop {
         this.caches = caches;
         this.writes = writes;
         this.term = term;
+        this.timelines = new Timelines<>(term);
         this.deployments = term.client().resource(Deployment.class);
         this.sets = term.client().resource(ReplicaSet.class);
     }
@@ -110,6 +113,7 @@ public final class DeploymentLoop {
     private Optional<Duration> reconcile(ObjectKey key) throws InterruptedException {
         if (caches.deployments().find(key).isEmpty()) {
             writes.forget(key);
+            timelines.forget(key);
             return Optional.empty();
         }
         Optional<Deployment> settled = writes.findSettled(key);
@@ -128,10 +132,7 @@ public final class DeploymentLoop {
         List<ReplicaSet> owned = claim(deployment, selector);
         var plan =
                 DeploymentPlan.of(
-                        deployment,
-                        owned,
-                        oldPodsRemain(deployment, owned),
-                        term.clock().instant());
+                        deployment, owned, oldPodsRemain(deployment, owned), timelines.begin(key));
         var step = new DeploymentStep(key, deployment, writes, term);
         try {
             for (DeploymentAction action : plan.actions()) {

@@ -11,6 +11,7 @@ import io.trireme.controllers.deployment.DeploymentAction.DeleteReplicaSet;
 import io.trireme.controllers.deployment.DeploymentAction.UpdateStatus;
 import io.trireme.controllers.workload.Counts;
 import io.trireme.controllers.workload.PodTemplateHash;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -40,12 +41,12 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
      *     Recreate asks
      */
     static DeploymentPlan of(
-            Deployment deployment, List<ReplicaSet> owned, boolean oldPodsRemain, Instant now) {
+            Deployment deployment, List<ReplicaSet> owned, boolean oldPodsRemain, Timeline time) {
         var state = new DeploymentState(deployment, owned);
         if (deployment.getMetadata().getDeletionTimestamp() != null) {
-            return finish(state, StatusPlan.counts(state, now), now);
+            return finish(state, StatusPlan.counts(state, time.wall()), time);
         }
-        Optional<DeploymentStatus> pause = pauseChange(deployment, now);
+        Optional<DeploymentStatus> pause = pauseChange(deployment, time.wall());
         if (pause.isPresent()) {
             return new DeploymentPlan(List.of(new UpdateStatus(pause.get())), Optional.empty());
         }
@@ -56,12 +57,12 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
             if (paused) {
                 dropHistory(state);
             }
-            return finish(state, StatusPlan.counts(state, now), now);
+            return finish(state, StatusPlan.counts(state, time.wall()), time);
         }
         if (DeploymentState.recreates(deployment)) {
-            return recreate(state, oldPodsRemain, now);
+            return recreate(state, oldPodsRemain, time);
         }
-        return rollingUpdate(state, now);
+        return rollingUpdate(state, time);
     }
 
     /** The deletions beyond the history limit, for a step whose other actions failed. */
@@ -107,11 +108,11 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
                 .build();
     }
 
-    private static DeploymentPlan rollingUpdate(DeploymentState state, Instant now) {
-        if (createIfMissing(state, now)) {
+    private static DeploymentPlan rollingUpdate(DeploymentState state, Timeline time) {
+        if (createIfMissing(state, time.wall())) {
             return new DeploymentPlan(state.actions(), Optional.empty());
         }
-        if (alignNewSet(state) || foundNewSet(state, now)) {
+        if (alignNewSet(state) || foundNewSet(state, time.wall())) {
             return new DeploymentPlan(state.actions(), Optional.empty());
         }
         ReplicaSet fresh = state.newSet().orElseThrow();
@@ -121,11 +122,11 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
                 dropHistoryWhenComplete(state);
             }
         }
-        return finish(state, StatusPlan.rollout(state, now), now);
+        return finish(state, StatusPlan.rollout(state, time), time);
     }
 
     private static DeploymentPlan recreate(
-            DeploymentState state, boolean oldPodsRemain, Instant now) {
+            DeploymentState state, boolean oldPodsRemain, Timeline time) {
         alignNewSet(state);
         boolean scaledDown = false;
         for (ReplicaSet set : state.activeOld()) {
@@ -133,14 +134,14 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
         }
         boolean oldPods = oldPodsRemain || ReplicaSets.sum(state.old(), ReplicaSets::actual) > 0;
         if (scaledDown || oldPods) {
-            return finish(state, StatusPlan.rollout(state, now), now);
+            return finish(state, StatusPlan.rollout(state, time), time);
         }
-        if (createIfMissing(state, now) || foundNewSet(state, now)) {
+        if (createIfMissing(state, time.wall()) || foundNewSet(state, time.wall())) {
             return new DeploymentPlan(state.actions(), Optional.empty());
         }
         state.scaleIfNeeded(state.newSet().orElseThrow(), state.bounds().desired());
         dropHistoryWhenComplete(state);
-        return finish(state, StatusPlan.rollout(state, now), now);
+        return finish(state, StatusPlan.rollout(state, time), time);
     }
 
     /** Creates the new set and says so in the status; true if that is this step. */
@@ -278,12 +279,12 @@ record DeploymentPlan(List<DeploymentAction> actions, Optional<Duration> lookAga
     }
 
     private static DeploymentPlan finish(
-            DeploymentState state, DeploymentStatus status, Instant now) {
+            DeploymentState state, DeploymentStatus status, Timeline time) {
         if (!Objects.equals(status, StatusPlan.current(state.deployment()))) {
             state.add(new UpdateStatus(status));
         }
         return new DeploymentPlan(
-                state.actions(), StatusPlan.deadlineCheck(state.deployment(), status, now));
+                state.actions(), StatusPlan.deadlineCheck(state.deployment(), status, time));
     }
 
     private static Map<String, String> templateLabels(Deployment deployment) {

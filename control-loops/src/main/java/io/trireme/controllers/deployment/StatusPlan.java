@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetCondition;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.Counts;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -78,13 +79,13 @@ final class StatusPlan {
     }
 
     /** Counts, availability and the progress of a rollout. */
-    static DeploymentStatus rollout(DeploymentState state, Instant now) {
+    static DeploymentStatus rollout(DeploymentState state, Timeline time) {
         Deployment deployment = state.deployment();
-        DeploymentStatus status = counts(state, now);
+        DeploymentStatus status = counts(state, time.wall());
         if (!hasDeadline(deployment)) {
             Conditions.remove(status, Conditions.PROGRESSING);
         } else if (!completeBefore(deployment, status)) {
-            setProgress(state, status, now);
+            setProgress(state, status, time);
         }
         Optional<ReplicaSetCondition> failure = replicaFailure(state);
         if (failure.isPresent()) {
@@ -115,7 +116,7 @@ final class StatusPlan {
      * deadline passes.
      */
     static Optional<Duration> deadlineCheck(
-            Deployment deployment, DeploymentStatus status, Instant now) {
+            Deployment deployment, DeploymentStatus status, Timeline time) {
         Optional<DeploymentCondition> progress = Conditions.find(status, Conditions.PROGRESSING);
         if (!hasDeadline(deployment)
                 || progress.isEmpty()
@@ -123,12 +124,13 @@ final class StatusPlan {
                 || progress.get().getReason().equals(Conditions.TIMED_OUT)) {
             return Optional.empty();
         }
-        Duration left = Duration.between(now, deadline(deployment, progress.get()));
+        Duration left = untilDeadline(deployment, progress.get(), time);
         // One second more: the deadline is passed, not only reached, and times are cut to seconds.
         return Optional.of((left.isNegative() ? Duration.ZERO : left).plus(Duration.ofSeconds(1)));
     }
 
-    private static void setProgress(DeploymentState state, DeploymentStatus status, Instant now) {
+    private static void setProgress(DeploymentState state, DeploymentStatus status, Timeline time) {
+        Instant now = time.wall();
         Deployment deployment = state.deployment();
         String subject =
                 state.newSet()
@@ -149,7 +151,7 @@ final class StatusPlan {
             // Replaced even when reason and status are the same: its update time is what the
             // deadline counts from.
             Conditions.replace(status, condition);
-        } else if (timedOut(deployment, status, now)) {
+        } else if (timedOut(deployment, status, time)) {
             String message = subject + " has timed out progressing.";
             Conditions.set(status, progress("False", Conditions.TIMED_OUT, message, now));
         }
@@ -176,19 +178,20 @@ final class StatusPlan {
                 || orZero(after.getAvailableReplicas()) > orZero(before.getAvailableReplicas());
     }
 
-    private static boolean timedOut(Deployment deployment, DeploymentStatus status, Instant now) {
+    private static boolean timedOut(Deployment deployment, DeploymentStatus status, Timeline time) {
         Optional<DeploymentCondition> progress = Conditions.find(status, Conditions.PROGRESSING);
         if (progress.isEmpty() || progress.get().getReason().equals(Conditions.NEW_SET_AVAILABLE)) {
             return false;
         }
         return progress.get().getReason().equals(Conditions.TIMED_OUT)
-                || deadline(deployment, progress.get()).isBefore(now);
+                || untilDeadline(deployment, progress.get(), time).isNegative();
     }
 
-    private static Instant deadline(Deployment deployment, DeploymentCondition progress) {
-        return Timestamps.parse(progress.getLastUpdateTime())
-                .orElse(Instant.EPOCH)
-                .plusSeconds(deployment.getSpec().getProgressDeadlineSeconds());
+    private static Duration untilDeadline(
+            Deployment deployment, DeploymentCondition progress, Timeline time) {
+        return time.remaining(
+                Timestamps.parse(progress.getLastUpdateTime()).orElse(Instant.EPOCH),
+                Duration.ofSeconds(deployment.getSpec().getProgressDeadlineSeconds()));
     }
 
     /** The first failure of the new ReplicaSet, else of any. */

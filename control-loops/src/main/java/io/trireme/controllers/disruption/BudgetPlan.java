@@ -12,6 +12,7 @@ import io.trireme.api.pod.PodStates;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.ConditionFields;
 import io.trireme.controllers.workload.Counts;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +53,8 @@ record BudgetPlan(
      *
      * @param scale replicas that the pods' owners want; not read unless {@link #needsScale}
      */
-    static BudgetPlan of(PodDisruptionBudget budget, List<Pod> pods, int scale, Instant now) {
+    static BudgetPlan of(PodDisruptionBudget budget, List<Pod> pods, int scale, Timeline time) {
+        Instant now = time.now();
         Goal goal = goal(budget.getSpec(), pods.size(), scale);
         var announced = new TreeMap<String, String>();
         List<Pod> overdue = new ArrayList<>();
@@ -65,7 +67,7 @@ record BudgetPlan(
             String name = pod.getMetadata().getName();
             Optional<Instant> expiry =
                     Timestamps.parse(announcedPods(budget).get(name))
-                            .map(at -> at.plus(ANNOUNCED_MAX));
+                            .map(at -> time.steady(at).plus(ANNOUNCED_MAX));
             if (expiry.filter(now::isBefore).isPresent()) {
                 announced.put(name, announcedPods(budget).get(name));
                 firstExpiry =
@@ -92,7 +94,11 @@ record BudgetPlan(
                         .withDisruptedPods(announced)
                         .build();
         setCondition(
-                status, allowed > 0, allowed > 0 ? "SufficientPods" : "InsufficientPods", "", now);
+                status,
+                allowed > 0,
+                allowed > 0 ? "SufficientPods" : "InsufficientPods",
+                "",
+                time.wall());
         return new BudgetPlan(
                 status, overdue, firstExpiry.map(expiry -> Duration.between(now, expiry)));
     }

@@ -26,11 +26,12 @@ import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.loop.QueueLoop;
+import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.scale.Scales;
 import io.trireme.controllers.workload.SelectorText;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -77,6 +78,7 @@ public final class DisruptionLoop {
 
     private final Parts parts;
     private final LeaderTerm term;
+    private final Timelines<Key> timelines;
     private final OwnerScales scales;
     private final ResourceClient<PodDisruptionBudget> budgets;
     private final ResourceClient<Pod> pods;
@@ -84,6 +86,7 @@ public final class DisruptionLoop {
     private DisruptionLoop(Parts parts, LeaderTerm term) {
         this.parts = parts;
         this.term = term;
+        this.timelines = new Timelines<>(term);
         this.scales = new OwnerScales(parts.owners(), new Scales(parts.metadata(), term.client()));
         this.budgets = term.client().resource(PodDisruptionBudget.class);
         this.pods = term.client().resource(Pod.class);
@@ -124,7 +127,7 @@ public final class DisruptionLoop {
     private static void wake(Parts parts, WorkQueue<Key> queue, Pod pod) {
         List<PodDisruptionBudget> guards = parts.budgetsOf(pod);
         guards.forEach(budget -> queue.add(new Key.Budget(ObjectKey.of(budget))));
-        if (guards.size() > 1 || StaleCondition.expiry(pod).isPresent()) {
+        if (guards.size() > 1 || StaleCondition.since(pod).isPresent()) {
             queue.add(new Key.Disrupted(ObjectKey.of(pod)));
         }
     }
@@ -139,6 +142,7 @@ public final class DisruptionLoop {
     private Optional<Duration> reconcileBudget(ObjectKey key) throws InterruptedException {
         if (parts.budgets().find(key).isEmpty()) {
             parts.writes().forget(key);
+            timelines.forget(new Key.Budget(key));
             return Optional.empty();
         }
         if (parts.metadata().catalog().isEmpty()) {
@@ -186,7 +190,8 @@ public final class DisruptionLoop {
                 }
             }
         }
-        BudgetPlan plan = BudgetPlan.of(budget, selected, scale, term.clock().instant());
+        BudgetPlan plan =
+                BudgetPlan.of(budget, selected, scale, timelines.begin(new Key.Budget(key)));
         for (Pod pod : plan.overdue()) {
             term.events()
                     .warning(
@@ -222,6 +227,9 @@ public final class DisruptionLoop {
 
     private Optional<Duration> reconcilePod(ObjectKey key) throws InterruptedException {
         Optional<Pod> cached = parts.pods().find(key);
+        if (cached.flatMap(StaleCondition::since).isEmpty()) {
+            timelines.forget(new Key.Disrupted(key));
+        }
         if (cached.isEmpty()) {
             return Optional.empty();
         }
@@ -239,12 +247,14 @@ public final class DisruptionLoop {
                                             GoText.quoted(key.name()),
                                             GoText.quoted(first)));
         }
-        Instant now = term.clock().instant();
-        Optional<Instant> expiry = StaleCondition.expiry(pod);
-        if (expiry.isPresent() && !now.isBefore(expiry.get())) {
-            Pod _ = pods.updateStatus(StaleCondition.cleared(pod, now));
+        Timeline time = timelines.begin(new Key.Disrupted(key));
+        Optional<Duration> left =
+                StaleCondition.since(pod)
+                        .map(since -> time.remaining(since, StaleCondition.AGE_MAX));
+        if (left.isPresent() && !left.get().isPositive()) {
+            Pod _ = pods.updateStatus(StaleCondition.cleared(pod, time.wall()));
             return Optional.empty();
         }
-        return expiry.map(at -> Duration.between(now, at));
+        return left;
     }
 }

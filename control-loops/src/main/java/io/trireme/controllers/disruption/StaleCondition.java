@@ -27,16 +27,15 @@ final class StaleCondition {
 
     private StaleCondition() {}
 
-    /** When the condition has to go; empty if there is none, or it says why the pod ends. */
-    static Optional<Instant> expiry(Pod pod) {
+    /** When the condition was set; empty if there is none, or it says why the pod ends. */
+    static Optional<Instant> since(Pod pod) {
         if (PodStates.terminating(pod) || PodStates.finished(pod)) {
             return Optional.empty();
         }
         return PodStates.condition(pod, TYPE)
                 .filter(one -> one.getStatus().equals("True"))
                 .filter(one -> !BY_KUBELET.equals(one.getReason()))
-                .flatMap(one -> Timestamps.parse(one.getLastTransitionTime()))
-                .map(since -> since.plus(AGE_MAX));
+                .flatMap(one -> Timestamps.parse(one.getLastTransitionTime()));
     }
 
     /** The pod with its condition taken back. */

@@ -55,7 +55,7 @@ public final class GarbageCollectorLoop {
         this.owners = new OwnerLookup(term.client(), caches, gone);
         this.writes = new MetadataWrites(term.client());
         this.unseen = unseen;
-        this.release = new OwnerRelease(queue, caches, writes, term.clock());
+        this.release = new OwnerRelease(queue, caches, writes, term);
     }
 
     /** The controller, watching from now on. */

@@ -6,11 +6,12 @@ import io.trireme.api.pod.Timestamps;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.MetadataCaches;
 import io.trireme.controllers.cache.MetadataCaches.Cached;
+import io.trireme.controllers.loop.LeaderTerm;
+import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.controllers.workload.SlowStart;
 
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,18 +27,15 @@ final class OwnerRelease {
     private final WorkQueue<GcKey> queue;
     private final MetadataCaches caches;
     private final MetadataWrites writes;
-    private final InstantSource clock;
+    private final Timelines<String> timelines;
     private final DependentSearch search;
 
     OwnerRelease(
-            WorkQueue<GcKey> queue,
-            MetadataCaches caches,
-            MetadataWrites writes,
-            InstantSource clock) {
+            WorkQueue<GcKey> queue, MetadataCaches caches, MetadataWrites writes, LeaderTerm term) {
         this.queue = queue;
         this.caches = caches;
         this.writes = writes;
-        this.clock = clock;
+        this.timelines = new Timelines<>(term);
         this.search = new DependentSearch(caches);
     }
 
@@ -63,6 +61,7 @@ final class OwnerRelease {
             throw failure.get();
         }
         writes.removeFinalizer(key, DependentPlan.FOREGROUND);
+        timelines.forget(owner.getUid());
         return Optional.empty();
     }
 
@@ -74,8 +73,12 @@ final class OwnerRelease {
 
     private boolean isLate(ObjectMeta owner) {
         return Timestamps.parse(owner.getDeletionTimestamp())
-                .map(deleted -> deleted.plus(MetadataCaches.SYNC_LIMIT))
-                .filter(limit -> limit.isBefore(clock.instant()))
+                .map(
+                        deleted ->
+                                timelines
+                                        .begin(owner.getUid())
+                                        .remaining(deleted, MetadataCaches.SYNC_LIMIT))
+                .filter(Duration::isNegative)
                 .isPresent();
     }
 

@@ -26,10 +26,11 @@ import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.QueueLoop;
+import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.scale.Scales;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,7 @@ public final class HorizontalPodAutoscalerLoop {
 
     private final Parts parts;
     private final LeaderTerm term;
+    private final Timelines<ObjectKey> timelines;
     private final Scales scales;
     private final MetricsApi metrics;
     private final ResourceClient<HorizontalPodAutoscaler> autoscalers;
@@ -73,6 +75,7 @@ public final class HorizontalPodAutoscalerLoop {
     private HorizontalPodAutoscalerLoop(Parts parts, LeaderTerm term) {
         this.parts = parts;
         this.term = term;
+        this.timelines = new Timelines<>(term);
         this.scales = new Scales(parts.metadata(), term.client());
         this.metrics = new MetricsApi(term.client(), scales);
         this.autoscalers = term.client().resource(HorizontalPodAutoscaler.class);
@@ -116,13 +119,13 @@ public final class HorizontalPodAutoscalerLoop {
             return Optional.of(MetadataCaches.CATALOG_WAIT);
         }
         HorizontalPodAutoscaler autoscaler = cached.get();
-        Instant now = term.clock().instant();
-        var status = new StatusDraft(autoscaler, now);
+        Timeline time = timelines.begin(key);
+        var status = new StatusDraft(autoscaler, time.wall());
         Optional<Target> target = findTarget(key, autoscaler, status);
         if (target.isPresent()) {
             var seen =
                     new Observation(
-                            autoscaler, target.get().scale(), List.of(), parts.config(), now);
+                            autoscaler, target.get().scale(), List.of(), parts.config(), time);
             AutoscalerPlan plan = plan(key, seen, status);
             histories.put(key, plan.history());
             plan.notices().forEach(notice -> notice.tell(term.events(), autoscaler));

@@ -144,7 +144,7 @@ sealed interface MetricPlan {
     private static PodEstimate average(
             Observation seen, Reading.OfPods values, long target, boolean cpu) {
         var samples = values.samples();
-        var groups = PodGroups.of(seen.pods(), samples, cpu, seen.config(), seen.now());
+        var groups = PodGroups.of(seen.pods(), samples, cpu, seen.config(), seen.time().wall());
         Optional<Impossible> problem = PodEstimate.problem(seen.pods(), groups, samples);
         return problem.isPresent()
                 ? problem.get()
@@ -160,7 +160,12 @@ sealed interface MetricPlan {
             Observation seen, Reading.OfPods values, int percent, String name, String container) {
         var samples = values.samples();
         var groups =
-                PodGroups.of(seen.pods(), samples, name.equals("cpu"), seen.config(), seen.now());
+                PodGroups.of(
+                        seen.pods(),
+                        samples,
+                        name.equals("cpu"),
+                        seen.config(),
+                        seen.time().wall());
         Optional<Impossible> problem = PodEstimate.problem(seen.pods(), groups, samples);
         if (problem.isPresent()) {
             return problem.get();

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.autoscaling.v1.Scale;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscaler;
 import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.workload.Counts;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Instant;
 import java.util.List;
@@ -13,15 +14,20 @@ import java.util.List;
  * An autoscaler and its target, as they are.
  *
  * @param pods that the target's selector selects; only metrics need them
+ * @param time the steady clock times windows and periods, the wall clock the starts of pods
  */
 record Observation(
         HorizontalPodAutoscaler autoscaler,
         Scale scale,
         List<Pod> pods,
         AutoscalerConfig config,
-        Instant now) {
+        Timeline time) {
     Observation withPods(List<Pod> selected) {
-        return new Observation(autoscaler, scale, selected, config, now);
+        return new Observation(autoscaler, scale, selected, config, time);
+    }
+
+    Instant now() {
+        return time.now();
     }
 
     /** Replicas that the target wants now. */

@@ -4,9 +4,9 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.kinds.job.IndexSet;
 import io.trireme.controllers.workload.DeletionRanking;
 import io.trireme.controllers.workload.LazyList;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -49,8 +49,8 @@ record JobPlan(
     /**
      * @param backoff what the Job's failed pods ask for, unless each index has its own
      */
-    static JobPlan of(JobState state, PodBackoff backoff, Instant now) {
-        Optional<Verdict> verdict = Verdict.of(state, now);
+    static JobPlan of(JobState state, PodBackoff backoff, Timeline time) {
+        Optional<Verdict> verdict = Verdict.of(state, time);
         if (verdict.isPresent()) {
             boolean announced = Verdict.announced(state.status()).isPresent();
             List<Pod> delete = announced ? burst(state.active()) : List.of();
@@ -67,8 +67,8 @@ record JobPlan(
         if (state.dying()) {
             return NOTHING;
         }
-        JobPlan plan = pods(state, backoff, now);
-        return plan.withLookAgain(earlier(plan.lookAgain, Verdict.untilDeadline(state, now)));
+        JobPlan plan = pods(state, backoff, time);
+        return plan.withLookAgain(earlier(plan.lookAgain, Verdict.untilDeadline(state, time)));
     }
 
     private JobPlan with(Optional<Verdict> reason) {
@@ -98,15 +98,15 @@ record JobPlan(
         return state.succeeded() >= state.completions().orElse(1);
     }
 
-    private static JobPlan pods(JobState state, PodBackoff backoff, Instant now) {
+    private static JobPlan pods(JobState state, PodBackoff backoff, Timeline time) {
         int wanted = wanted(state);
-        List<Pod> surplus = surplus(state, wanted, now);
+        List<Pod> surplus = surplus(state, wanted, time);
         if (!surplus.isEmpty()) {
             return NOTHING.withDeletions(burst(surplus));
         }
         int waitedFor = state.replacesOnlyEnded() ? state.terminating().size() : 0;
         int missing = Math.min(wanted - waitedFor - state.active().size(), BURST_MAX);
-        Creation creation = missing > 0 ? create(state, missing, backoff, now) : Creation.NOTHING;
+        Creation creation = missing > 0 ? create(state, missing, backoff, time) : Creation.NOTHING;
         return new JobPlan(
                 Optional.empty(),
                 List.of(),
@@ -128,7 +128,7 @@ record JobPlan(
     }
 
     /** Pods without a valid index and all but one of each index are too many in any case. */
-    private static List<Pod> surplus(JobState state, int wanted, Instant now) {
+    private static List<Pod> surplus(JobState state, int wanted, Timeline time) {
         List<Pod> surplus = new ArrayList<>();
         List<Pod> rest = state.active();
         if (state.indexed()) {
@@ -142,18 +142,18 @@ record JobPlan(
                     surplus.add(pod);
                 }
             }
-            byIndex.values().forEach(same -> surplus.addAll(first(same, same.size() - 1, now)));
+            byIndex.values().forEach(same -> surplus.addAll(first(same, same.size() - 1, time)));
             Set<Pod> going = Collections.newSetFromMap(new IdentityHashMap<>());
             going.addAll(surplus);
             rest = state.active().stream().filter(pod -> !going.contains(pod)).toList();
         }
-        surplus.addAll(first(rest, rest.size() - wanted, now));
+        surplus.addAll(first(rest, rest.size() - wanted, time));
         return surplus;
     }
 
     /** Those of running pods that are given up first. */
-    private static List<Pod> first(List<Pod> pods, int count, Instant now) {
-        return count <= 0 ? List.of() : DeletionRanking.choose(pods, List.of(), count, now);
+    private static List<Pod> first(List<Pod> pods, int count, Timeline time) {
+        return count <= 0 ? List.of() : DeletionRanking.choose(pods, List.of(), count, time.wall());
     }
 
     /**
@@ -163,11 +163,11 @@ record JobPlan(
         private static final Creation NOTHING = new Creation(List.of(), Optional.empty());
     }
 
-    private static Creation create(JobState state, int count, PodBackoff backoff, Instant now) {
+    private static Creation create(JobState state, int count, PodBackoff backoff, Timeline time) {
         if (state.limitsPerIndex()) {
-            return replace(state, count, now);
+            return replace(state, count, time);
         }
-        Duration wait = backoff.remaining(now);
+        Duration wait = backoff.remaining(time.now());
         if (!wait.isZero()) {
             return new Creation(List.of(), Optional.of(wait));
         }
@@ -193,13 +193,13 @@ record JobPlan(
     }
 
     /** Pods for indexes with a back-off of their own: those that wait don't hold up the others. */
-    private static Creation replace(JobState state, int count, Instant now) {
+    private static Creation replace(JobState state, int count, Timeline time) {
         Map<Integer, Pod> failed = state.toReplace();
         List<Integer> due = new ArrayList<>();
         Optional<Duration> next = Optional.empty();
         for (int index : openIndexes(state, count + failed.size())) {
             Optional<Pod> last = Optional.ofNullable(failed.get(index));
-            Duration wait = last.map(pod -> PodBackoff.remaining(pod, now)).orElse(Duration.ZERO);
+            Duration wait = last.map(pod -> PodBackoff.remaining(pod, time)).orElse(Duration.ZERO);
             if (!wait.isZero()) {
                 next = earlier(next, Optional.of(wait));
             } else if (due.size() < count) {

@@ -15,10 +15,12 @@ import io.trireme.controllers.loop.Failures;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnedPods;
 import io.trireme.controllers.loop.OwnerWrites;
+import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Claims;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.controllers.workload.SlowStart;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +37,7 @@ final class JobReconciler {
     private final Informer<Pod> podCache;
     private final OwnerWrites<Job, Pod> writes;
     private final LeaderTerm term;
+    private final Timelines<ObjectKey> timelines;
     private final AdmissionBrake brake;
     private final ResourceClient<Job> jobs;
     private final ResourceClient<Pod> pods;
@@ -56,6 +59,7 @@ final class JobReconciler {
         this.podCache = podCache;
         this.writes = writes;
         this.term = term;
+        this.timelines = new Timelines<>(term);
         this.brake = new AdmissionBrake(term);
         this.calls = calls;
         this.jobs = term.client().resource(Job.class);
@@ -77,6 +81,7 @@ final class JobReconciler {
         if (cached.isEmpty()) {
             known.remove(key);
             writes.forget(key);
+            timelines.forget(key);
             return Optional.empty();
         }
         KnownJob job = meet(key, cached.get());
@@ -116,9 +121,10 @@ final class JobReconciler {
     private Optional<Duration> sync(ObjectKey key, Job job, KnownJob knowledge)
             throws InterruptedException {
         List<Pod> owned = knowledge.see(claim(job));
-        Instant now = term.clock().instant();
+        Timeline time = timelines.begin(key);
+        Instant now = time.wall();
         var state = new JobState(job, owned, knowledge.released());
-        JobPlan plan = JobPlan.of(state, knowledge.backoff(state, now), now);
+        JobPlan plan = JobPlan.of(state, knowledge.backoff(state, time), time);
         var failures = new ArrayList<RuntimeException>();
         int created = create(job, plan, failures);
         List<Pod> deleted = delete(job, plan, knowledge, failures);

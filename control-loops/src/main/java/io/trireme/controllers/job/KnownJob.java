@@ -3,8 +3,8 @@ package io.trireme.controllers.job;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectList;
+import io.trireme.controllers.workload.Timeline;
 
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -87,7 +87,7 @@ final class KnownJob {
     }
 
     /** How long failed pods keep new ones waiting, those that were counted long ago included. */
-    PodBackoff backoff(JobState state, Instant now) {
+    PodBackoff backoff(JobState state, Timeline time) {
         List<Pod> news =
                 state.pods().stream()
                         // What was deleted as surplus did not fail.
@@ -101,7 +101,7 @@ final class KnownJob {
                 backoff.with(
                         news.stream().filter(JobState::succeeded).toList(),
                         news.stream().filter(state::failed).toList(),
-                        now);
+                        time);
         return backoff;
     }
 }

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.pod.PodStates;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.Counts;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +23,7 @@ import java.util.TreeMap;
  * success, twice as long after each further one, 10 min at most. Failed pods may be deleted, so the
  * controller carries this from step to step; a new one begins with the pods that are left.
  *
- * @param failures when pods failed since the last success, by uid
+ * @param failures when pods failed since the last success, by uid; times are the steady clock's
  * @param lastSuccess the earliest possible time if there is none
  */
 record PodBackoff(SortedMap<String, Instant> failures, Instant lastSuccess) {
@@ -38,22 +39,18 @@ record PodBackoff(SortedMap<String, Instant> failures, Instant lastSuccess) {
         failures = Collections.unmodifiableSortedMap(failures);
     }
 
-    /**
-     * With what these pods show, which may be known already.
-     *
-     * @param now a pod whose node's clock is ahead failed now
-     */
-    PodBackoff with(List<Pod> succeeded, List<Pod> failed, Instant now) {
+    /** With what these pods show, which may be known already. */
+    PodBackoff with(List<Pod> succeeded, List<Pod> failed, Timeline time) {
         Instant success =
                 succeeded.stream()
                         .map(PodBackoff::endedAt)
+                        .map(time::steady)
                         .max(Comparator.naturalOrder())
                         .filter(lastSuccess::isBefore)
                         .orElse(lastSuccess);
         var all = new TreeMap<>(failures);
         for (Pod pod : failed) {
-            Instant at = endedAt(pod);
-            all.put(pod.getMetadata().getUid(), at.isAfter(now) ? now : at);
+            all.put(pod.getMetadata().getUid(), time.steady(endedAt(pod)));
         }
         all.values().removeIf(at -> !at.isAfter(success));
         while (all.size() > FAILURES_MAX) {
@@ -70,10 +67,9 @@ record PodBackoff(SortedMap<String, Instant> failures, Instant lastSuccess) {
     }
 
     /** How much longer an index waits whose last pod failed; each index has its own back-off. */
-    static Duration remaining(Pod lastFailed, Instant now) {
-        Instant endedAt = endedAt(lastFailed);
+    static Duration remaining(Pod lastFailed, Timeline time) {
         return remaining(
-                JobPods.allFailures(lastFailed) + 1, endedAt.isAfter(now) ? now : endedAt, now);
+                JobPods.allFailures(lastFailed) + 1, time.steady(endedAt(lastFailed)), time.now());
     }
 
     private static Duration remaining(long failures, Instant last, Instant now) {

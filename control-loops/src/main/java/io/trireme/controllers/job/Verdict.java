@@ -9,6 +9,7 @@ import io.trireme.api.kinds.job.IndexSet;
 import io.trireme.api.pod.PodStates;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.controllers.workload.JobStates;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -43,11 +44,11 @@ record Verdict(boolean success, String reason, String message) {
      * Why the Job has to end whatever its pods do; the first reason counts. {@link #COMPLETED} is
      * not among them, since it waits for them.
      */
-    static Optional<Verdict> of(JobState state, Instant now) {
+    static Optional<Verdict> of(JobState state, Timeline time) {
         return announced(state.status())
                 .or(() -> failedByPod(state))
                 .or(() -> tooManyFailures(state))
-                .or(() -> tooLate(state, now))
+                .or(() -> tooLate(state, time))
                 .or(() -> failedIndexes(state))
                 .or(() -> successPolicy(state));
     }
@@ -109,8 +110,8 @@ record Verdict(boolean success, String reason, String message) {
                 .filter(status -> status.getRestartCount() != null);
     }
 
-    private static Optional<Verdict> tooLate(JobState state, Instant now) {
-        return untilDeadline(state, now)
+    private static Optional<Verdict> tooLate(JobState state, Timeline time) {
+        return untilDeadline(state, time)
                 .filter(left -> !left.isPositive())
                 .map(
                         _ ->
@@ -120,13 +121,13 @@ record Verdict(boolean success, String reason, String message) {
     }
 
     /** How long the Job may still be active; empty without a deadline. A suspended one rests. */
-    static Optional<Duration> untilDeadline(JobState state, Instant now) {
+    static Optional<Duration> untilDeadline(JobState state, Timeline time) {
         Long seconds = state.job().getSpec().getActiveDeadlineSeconds();
         if (seconds == null || state.suspended()) {
             return Optional.empty();
         }
-        Instant start = Timestamps.parse(state.status().getStartTime()).orElse(now);
-        return Optional.of(Duration.between(now, start.plus(Timestamps.seconds(seconds))));
+        Instant start = Timestamps.parse(state.status().getStartTime()).orElse(time.wall());
+        return Optional.of(time.remaining(start, Timestamps.seconds(seconds)));
     }
 
     private static Optional<Verdict> failedIndexes(JobState state) {

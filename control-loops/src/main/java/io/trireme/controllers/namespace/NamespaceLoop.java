@@ -16,7 +16,9 @@ import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.loop.TerminatingNamespaces;
+import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.workload.Finalizers;
+import io.trireme.controllers.workload.Timeline;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,7 @@ public final class NamespaceLoop {
     private static final String FINALIZER = "kubernetes";
 
     private final LeaderTerm term;
+    private final Timelines<String> timelines;
     private final ResourceClient<Namespace> namespaces;
     private final NamespaceContent content;
 
@@ -46,6 +49,7 @@ public final class NamespaceLoop {
 
     private NamespaceLoop(LeaderTerm term) {
         this.term = term;
+        this.timelines = new Timelines<>(term);
         this.namespaces = term.client().resource(Namespace.class);
         this.content = new NamespaceContent(term.client());
     }
@@ -97,6 +101,7 @@ public final class NamespaceLoop {
     private Optional<Duration> reconcile(String name) throws InterruptedException {
         Optional<Namespace> found = namespaces.find("", name);
         if (found.isEmpty() || !TerminatingNamespaces.isTerminating(found.get())) {
+            timelines.forget(name);
             remainders.remove(name);
             return Optional.empty();
         }
@@ -105,9 +110,12 @@ public final class NamespaceLoop {
             removeIfFinalized(namespace);
             return Optional.empty();
         }
-        Instant began = term.clock().instant();
+        Timeline time = timelines.begin(name);
+        Instant began = time.now();
         Instant deletedAt =
-                Timestamps.parse(namespace.getMetadata().getDeletionTimestamp()).orElseThrow();
+                time.steady(
+                        Timestamps.parse(namespace.getMetadata().getDeletionTimestamp())
+                                .orElseThrow());
         boolean late = Sweep.late(deletedAt, began);
         Optional<Remainder> before = Optional.ofNullable(remainders.get(name));
         Sweep sweep =

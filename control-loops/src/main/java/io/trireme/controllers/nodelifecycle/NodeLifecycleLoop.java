@@ -50,8 +50,9 @@ public final class NodeLifecycleLoop {
     private final ResourceClient<Pod> pods;
 
     /**
-     * What a node last said, and when this leader first saw that. Times are this leader's own, so a
-     * node's clock does not matter, and a new leader gives each node its whole grace period.
+     * What a node last said, and when this leader first saw that. Times are this leader's steady
+     * clock's, so a node's clock does not matter, and a new leader gives each node its whole grace
+     * period.
      */
     private record Sign(Node node, String heartbeat, Instant seen) {}
 
@@ -100,7 +101,7 @@ public final class NodeLifecycleLoop {
             return Optional.empty();
         }
         Node node = cached.get();
-        Instant now = term.clock().instant();
+        Instant now = term.steady().instant();
         Duration grace =
                 NodeStates.condition(node, NodeConditions.READY).isPresent()
                         ? config.gracePeriod()
@@ -108,8 +109,8 @@ public final class NodeLifecycleLoop {
         Instant silentAt = sign(node, now).seen().plus(grace);
         Optional<RuntimeException> failure = Optional.empty();
         if (!silentAt.isAfter(now)) {
-            node = silence(node, now);
-            failure = markPodsNotReady(node, now);
+            node = silence(node, term.clock().instant());
+            failure = markPodsNotReady(node, term.clock().instant());
         }
         boolean paced = taint(node, now);
         if (failure.isPresent()) {
@@ -225,7 +226,7 @@ public final class NodeLifecycleLoop {
             // Everything is down: take the taint back, as long as no pod had to go for it.
             inTurn = false;
         }
-        write(node, NodeTaints.wanted(node, inTurn ? evict : "", now));
+        write(node, NodeTaints.wanted(node, inTurn ? evict : "", term.clock().instant()));
         return inTurn;
     }
 

@@ -62,7 +62,7 @@ public final class PodGcLoop {
                         caches.pods().list(),
                         present,
                         missingSince,
-                        term.clock().instant());
+                        term.steady().instant());
         missingSince = plan.missingSince();
         for (Map.Entry<Pod, PodGcPlan.Reason> entry : plan.remove().entrySet()) {
             try {

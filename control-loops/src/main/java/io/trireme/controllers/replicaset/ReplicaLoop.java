@@ -21,11 +21,14 @@ import io.trireme.controllers.loop.OwnedPods;
 import io.trireme.controllers.loop.OwnerWaker;
 import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.loop.QueueLoop;
+import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Claims;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.controllers.workload.PodTemplates;
+import io.trireme.controllers.workload.ReadyTimes;
 import io.trireme.controllers.workload.SlowStart;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -47,6 +50,7 @@ public final class ReplicaLoop<T extends HasMetadata> {
 
     private final Known<T> known;
     private final LeaderTerm term;
+    private final Timelines<ObjectKey> timelines;
     private final AdmissionBrake brake;
     private final EarlierTerms<T> earlier;
     private final ResourceClient<T> owners;
@@ -63,6 +67,7 @@ public final class ReplicaLoop<T extends HasMetadata> {
     private ReplicaLoop(Known<T> known, LeaderTerm term) {
         this.known = known;
         this.term = term;
+        this.timelines = new Timelines<>(term);
         this.brake = new AdmissionBrake(term);
         this.earlier =
                 new EarlierTerms<>(
@@ -108,6 +113,7 @@ public final class ReplicaLoop<T extends HasMetadata> {
         Optional<T> cached = known.owners().find(key);
         if (cached.isEmpty()) {
             known.writes().forget(key);
+            timelines.forget(key);
             return Optional.empty();
         }
         LabelSelector selector = known.kind().view().apply(cached.get()).getSpec().getSelector();
@@ -124,8 +130,10 @@ public final class ReplicaLoop<T extends HasMetadata> {
 
     private Optional<Duration> advance(ObjectKey key, T owner) throws InterruptedException {
         ReplicaSet set = known.kind().view().apply(owner);
-        List<Pod> owned = claim(owner);
-        Instant now = term.clock().instant();
+        Timeline time = timelines.begin(key);
+        List<Pod> owned =
+                ReadyTimes.corrected(claim(owner), set.getSpec().getMinReadySeconds(), time);
+        Instant now = time.wall();
         ReplicaSetPlan plan = ReplicaSetPlan.of(set, owned, related(owner, owned), now);
         if (plan.difference() != 0 && !earlier.shown(owner, set.getSpec().getSelector(), owned)) {
             return Optional.of(OwnerWrites.CACHE_WAIT);

@@ -28,10 +28,12 @@ import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnerWaker;
 import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.loop.QueueLoop;
+import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.statefulset.StatefulSetState.Version;
 import io.trireme.controllers.statefulset.StatefulSetStatusPlan.Revisions;
 import io.trireme.controllers.workload.ClaimPlan;
 import io.trireme.controllers.workload.Claims;
+import io.trireme.controllers.workload.ReadyTimes;
 import io.trireme.controllers.workload.SlowStart;
 
 import java.time.Duration;
@@ -57,6 +59,7 @@ public final class StatefulSetLoop {
 
     private final StatefulSetCaches caches;
     private final LeaderTerm term;
+    private final Timelines<ObjectKey> timelines;
     private final AdmissionBrake brake;
     private final EarlierTerms<StatefulSet> earlier;
     private final ResourceClient<StatefulSet> sets;
@@ -67,6 +70,7 @@ public final class StatefulSetLoop {
     private StatefulSetLoop(StatefulSetCaches caches, LeaderTerm term) {
         this.caches = caches;
         this.term = term;
+        this.timelines = new Timelines<>(term);
         this.brake = new AdmissionBrake(term);
         this.earlier =
                 new EarlierTerms<>(
@@ -129,6 +133,7 @@ public final class StatefulSetLoop {
     private Optional<Duration> reconcile(ObjectKey key) throws InterruptedException {
         if (caches.own().workloads().find(key).isEmpty()) {
             caches.own().forget(key);
+            timelines.forget(key);
             return Optional.empty();
         }
         Optional<StatefulSet> settled = caches.own().findSettled(key);
@@ -139,6 +144,9 @@ public final class StatefulSetLoop {
         var candidates = ClusterCaches.candidates(caches.own().pods(), set);
         var claims = ClaimPlan.of(set, pod -> selects(set, pod), candidates);
         List<Pod> owned = new Claims<>(sets, pods).claim(set, PodIdentity.reference(set), claims);
+        owned =
+                ReadyTimes.corrected(
+                        owned, set.getSpec().getMinReadySeconds(), timelines.begin(key));
         return set.getMetadata().getDeletionTimestamp() == null
                 ? advance(set, owned)
                 : updateStatus(set, Revisions.stored(set), owned);

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.api.pod.Tolerations;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Instant;
 import java.util.List;
@@ -15,7 +16,7 @@ sealed interface EvictionPlan {
     /** It may stay. */
     record Stay() implements EvictionPlan {}
 
-    /** It has to go at a time, which may have passed. */
+    /** It has to go at a time of the steady clock, which may have passed. */
     record Leave(Instant at) implements EvictionPlan {}
 
     /**
@@ -25,14 +26,17 @@ sealed interface EvictionPlan {
      *
      * @param seen when the taints were first seen with this pod, for taints that carry no time
      */
-    static EvictionPlan of(Pod pod, List<Taint> taints, Instant seen) {
-        Instant created = Timestamps.parse(pod.getMetadata().getCreationTimestamp()).orElse(seen);
+    static EvictionPlan of(Pod pod, List<Taint> taints, Instant seen, Timeline time) {
         Optional<Instant> earliest = Optional.empty();
         for (Taint taint : taints) {
             if (!"NoExecute".equals(taint.getEffect())) {
                 continue;
             }
-            Instant added = Timestamps.parse(taint.getTimeAdded()).orElse(seen);
+            Instant added = Timestamps.parse(taint.getTimeAdded()).map(time::steady).orElse(seen);
+            Instant created =
+                    Timestamps.parse(pod.getMetadata().getCreationTimestamp())
+                            .map(time::steady)
+                            .orElse(seen);
             Instant since = created.isAfter(added) ? created : added;
             List<Toleration> tolerations =
                     Tolerations.of(pod).stream()

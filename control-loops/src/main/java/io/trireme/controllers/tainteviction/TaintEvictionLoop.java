@@ -16,7 +16,9 @@ import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.QueueLoop;
+import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.workload.PodDisruption;
+import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +38,7 @@ public final class TaintEvictionLoop {
 
     private final ClusterCaches caches;
     private final LeaderTerm term;
+    private final Timelines<ObjectKey> timelines;
     private final ResourceClient<Pod> pods;
 
     /** A pod that has to go, and when it was first seen so. */
@@ -47,6 +50,7 @@ public final class TaintEvictionLoop {
     private TaintEvictionLoop(ClusterCaches caches, LeaderTerm term) {
         this.caches = caches;
         this.term = term;
+        this.timelines = new Timelines<>(term);
         this.pods = term.client().resource(Pod.class);
     }
 
@@ -94,22 +98,23 @@ public final class TaintEvictionLoop {
     private Optional<Duration> reconcile(ObjectKey key) throws InterruptedException {
         Optional<Pod> cached = caches.pods().find(key);
         if (cached.isEmpty()) {
-            leaving.remove(key);
+            forget(key);
             return Optional.empty();
         }
         Pod pod = cached.get();
         String uid = pod.getMetadata().getUid();
         Optional<Node> node = caches.nodes().find(ObjectKey.clusterScoped(PodStates.node(pod)));
         if (node.isEmpty() || PodStates.terminating(pod) || PodStates.finished(pod)) {
-            leaving.remove(key);
+            forget(key);
             return Optional.empty();
         }
-        Instant now = term.clock().instant();
+        Timeline time = timelines.begin(key);
+        Instant now = time.now();
         Leaving known = leaving.get(key);
         Instant seen = known != null && known.uid().equals(uid) ? known.since() : now;
-        return switch (EvictionPlan.of(pod, noExecute(node.get()), seen)) {
+        return switch (EvictionPlan.of(pod, noExecute(node.get()), seen, time)) {
             case EvictionPlan.Stay() -> {
-                if (leaving.remove(key) != null) {
+                if (forget(key)) {
                     term.events().normal(pod, EVENT, "Cancelling deletion of Pod " + key);
                 }
                 yield Optional.empty();
@@ -119,11 +124,17 @@ public final class TaintEvictionLoop {
                 if (at.isAfter(now)) {
                     yield Optional.of(Duration.between(now, at));
                 }
-                evict(key, pod, now);
-                leaving.remove(key);
+                evict(key, pod, time.wall());
+                forget(key);
                 yield Optional.empty();
             }
         };
+    }
+
+    /** Returns whether the pod had to leave. */
+    private boolean forget(ObjectKey key) {
+        timelines.forget(key);
+        return leaving.remove(key) != null;
     }
 
     private void evict(ObjectKey key, Pod pod, Instant now) throws InterruptedException {

@@ -13,6 +13,7 @@ import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.QueueLoop;
+import io.trireme.controllers.loop.Timelines;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -22,12 +23,12 @@ public final class TtlAfterFinishedLoop {
     public static final String NAME = "ttl-after-finished-controller";
 
     private final Informer<Job> cache;
-    private final LeaderTerm term;
+    private final Timelines<ObjectKey> timelines;
     private final ResourceClient<Job> jobs;
 
     private TtlAfterFinishedLoop(Informer<Job> cache, LeaderTerm term) {
         this.cache = cache;
-        this.term = term;
+        this.timelines = new Timelines<>(term);
         this.jobs = term.client().resource(Job.class);
     }
 
@@ -51,6 +52,9 @@ public final class TtlAfterFinishedLoop {
 
     private Optional<Duration> reconcile(ObjectKey key) throws InterruptedException {
         Optional<Duration> remaining = cache.find(key).flatMap(this::remaining);
+        if (remaining.isEmpty()) {
+            timelines.forget(key);
+        }
         if (remaining.isEmpty() || remaining.get().isPositive()) {
             return remaining;
         }
@@ -69,6 +73,6 @@ public final class TtlAfterFinishedLoop {
     }
 
     private Optional<Duration> remaining(Job job) {
-        return ExpiryPlan.remaining(job, term.clock().instant());
+        return ExpiryPlan.remaining(job, timelines.begin(ObjectKey.of(job)));
     }
 }

@@ -13,6 +13,7 @@ import io.trireme.controllers.deployment.DeploymentAction.CreateReplicaSet;
 import io.trireme.controllers.deployment.DeploymentAction.DeleteReplicaSet;
 import io.trireme.controllers.deployment.DeploymentAction.UpdateReplicaSet;
 import io.trireme.controllers.deployment.DeploymentAction.UpdateStatus;
+import io.trireme.controllers.workload.Timeline;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,7 +80,10 @@ class RolloutSimulationTest {
             boolean done =
                     deployment.getStatus() != null
                             && StatusPlan.complete(deployment, deployment.getStatus());
-            return done && DeploymentPlan.of(deployment, sets, false, now).actions().isEmpty();
+            return done
+                    && DeploymentPlan.of(deployment, sets, false, Timeline.at(now))
+                            .actions()
+                            .isEmpty();
         }
 
         long activeSets() {
@@ -92,7 +96,7 @@ class RolloutSimulationTest {
             ReplicaBounds bounds = ReplicaBounds.of(deployment);
             boolean scaling = ScalingPlan.isScalingEvent(new DeploymentState(deployment, sets));
             for (DeploymentAction action :
-                    DeploymentPlan.of(deployment, sets, false, now).actions()) {
+                    DeploymentPlan.of(deployment, sets, false, Timeline.at(now)).actions()) {
                 apply(action);
             }
             int wanted = ReplicaSets.sum(sets, ReplicaSets::wanted);

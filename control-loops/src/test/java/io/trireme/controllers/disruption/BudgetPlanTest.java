@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
+import io.trireme.controllers.workload.Timeline;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +59,7 @@ class BudgetPlanTest {
             String status) {
         PodDisruptionBudget budget = budget(min, max);
 
-        BudgetPlan plan = BudgetPlan.of(budget, pods(ready, not), scale, NOW);
+        BudgetPlan plan = BudgetPlan.of(budget, pods(ready, not), scale, Timeline.at(NOW));
 
         PodDisruptionBudgetStatus after = plan.status();
         assertEquals(
@@ -87,7 +88,7 @@ class BudgetPlanTest {
     void announcedPodCountsAsGoneForTwoMinutes() {
         PodDisruptionBudget budget = announced("ready-0", NOW.minusSeconds(119));
 
-        BudgetPlan plan = BudgetPlan.of(budget, pods(3, 0), 0, NOW);
+        BudgetPlan plan = BudgetPlan.of(budget, pods(3, 0), 0, Timeline.at(NOW));
 
         assertEquals(2, plan.status().getCurrentHealthy());
         assertEquals(0, plan.status().getDisruptionsAllowed());
@@ -100,7 +101,7 @@ class BudgetPlanTest {
     void announcementThatNobodyFollowedIsDroppedAndReported() {
         PodDisruptionBudget budget = announced("ready-0", NOW.minusSeconds(120));
 
-        BudgetPlan plan = BudgetPlan.of(budget, pods(3, 0), 0, NOW);
+        BudgetPlan plan = BudgetPlan.of(budget, pods(3, 0), 0, Timeline.at(NOW));
 
         assertEquals(3, plan.status().getCurrentHealthy());
         assertEquals(Map.of(), plan.status().getDisruptedPods());
@@ -120,8 +121,8 @@ class BudgetPlanTest {
                         .endMetadata()
                         .build());
 
-        BudgetPlan going = BudgetPlan.of(announced("going", NOW), pods, 0, NOW);
-        BudgetPlan gone = BudgetPlan.of(announced("gone", NOW), pods(2, 0), 0, NOW);
+        BudgetPlan going = BudgetPlan.of(announced("going", NOW), pods, 0, Timeline.at(NOW));
+        BudgetPlan gone = BudgetPlan.of(announced("gone", NOW), pods(2, 0), 0, Timeline.at(NOW));
 
         assertEquals(Map.of(), going.status().getDisruptedPods());
         assertEquals(2, going.status().getCurrentHealthy());
@@ -132,10 +133,10 @@ class BudgetPlanTest {
     @Test
     void conditionKeepsItsTimeWhileItsStatusStays() {
         PodDisruptionBudget budget = budget("2", null);
-        budget.setStatus(BudgetPlan.of(budget, pods(3, 0), 0, NOW).status());
+        budget.setStatus(BudgetPlan.of(budget, pods(3, 0), 0, Timeline.at(NOW)).status());
 
-        var same = BudgetPlan.of(budget, pods(3, 0), 0, NOW.plusSeconds(60));
-        var other = BudgetPlan.of(budget, pods(2, 0), 0, NOW.plusSeconds(60));
+        var same = BudgetPlan.of(budget, pods(3, 0), 0, Timeline.at(NOW.plusSeconds(60)));
+        var other = BudgetPlan.of(budget, pods(2, 0), 0, Timeline.at(NOW.plusSeconds(60)));
 
         assertEquals(budget.getStatus(), same.status(), "nothing to write");
         assertEquals("2026-01-01T00:11:00Z", condition(other.status()).getLastTransitionTime());
@@ -144,7 +145,7 @@ class BudgetPlanTest {
     @Test
     void budgetThatCannotBeCountedAllowsNothingAndSaysWhy() {
         PodDisruptionBudget budget = budget("2", null);
-        budget.setStatus(BudgetPlan.of(budget, pods(3, 0), 0, NOW).status());
+        budget.setStatus(BudgetPlan.of(budget, pods(3, 0), 0, Timeline.at(NOW)).status());
 
         PodDisruptionBudgetStatus failed = BudgetPlan.failed(budget, "no idea", NOW);
 
@@ -179,13 +180,14 @@ class BudgetPlanTest {
                         .endStatus()
                         .build();
 
-        Optional<Instant> expiry = StaleCondition.expiry(pod);
+        Optional<Instant> expiry =
+                StaleCondition.since(pod).map(at -> at.plus(StaleCondition.AGE_MAX));
 
         assertEquals(stale, expiry.isPresent(), behaviour);
         if (stale) {
             assertEquals(Instant.parse("2026-01-01T00:10:30Z"), expiry.get());
             Pod cleared = StaleCondition.cleared(pod, NOW);
-            assertFalse(StaleCondition.expiry(cleared).isPresent());
+            assertFalse(StaleCondition.since(cleared).isPresent());
             assertTrue(cleared.getStatus().getConditions().contains(condition(pod, "Ready")));
         }
     }

@@ -9,6 +9,7 @@ import io.trireme.api.selector.LabelSelector;
 import io.trireme.client.ObjectKey;
 import io.trireme.controllers.horizontalpodautoscaler.AutoscalerPlan.Rescale;
 import io.trireme.controllers.loop.Notice;
+import io.trireme.controllers.workload.Timeline;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 class AutoscalerPlanTest {
@@ -113,6 +115,23 @@ class AutoscalerPlanTest {
         var plan = AutoscalerPlan.of(seen, List.of(Seen.reading(pods)), fresh(2), status);
 
         assertEquals(4, plan.rescale().orElseThrow().replicas());
+    }
+
+    @Test
+    void stabilizationWindowIgnoresAStepOfTheWallClock() {
+        var before = Seen.of(Seen.autoscaler(1, 10, "", METRIC), 5, "1/1");
+        var time =
+                new Timeline(
+                        NOW.plusSeconds(86_400), NOW.plusSeconds(60), UnaryOperator.identity());
+        var seen =
+                new Observation(
+                        before.autoscaler(), before.scale(), before.pods(), before.config(), time);
+
+        var plan =
+                AutoscalerPlan.of(
+                        seen, List.of(reading(1)), ScalingHistory.beginning(5, NOW), status);
+
+        assertEquals(Optional.empty(), plan.rescale());
     }
 
     @Test

@@ -181,7 +181,7 @@ class JobCrashTest {
                             jobCache,
                             podCache,
                             new OwnerWrites<>(podCache, jobCache),
-                            new LeaderTerm(client, EventRecorder.NONE, () -> now),
+                            new LeaderTerm(client, EventRecorder.NONE, () -> now, () -> now),
                             new SlowStart(1));
         }
 

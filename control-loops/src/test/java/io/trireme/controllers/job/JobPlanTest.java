@@ -5,6 +5,7 @@ import static io.trireme.controllers.job.JobCases.NOW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.controllers.workload.Timeline;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -125,7 +127,7 @@ a pod that has not ended    | {'action':'FailJob','onPodConditions':[{'type':'Di
                 "'parallelism':2,'backoffLimit':0,'podFailurePolicy':{'rules':[" + rules + "]}";
         var state = new JobState(JobCases.job(spec, ""), JobCases.pods(pods), Set.of());
 
-        JobPlan plan = JobPlan.of(state, PodBackoff.NONE, NOW);
+        JobPlan plan = JobPlan.of(state, PodBackoff.NONE, Timeline.at(NOW));
 
         String message =
                 plan.verdict()
@@ -135,10 +137,25 @@ a pod that has not ended    | {'action':'FailJob','onPodConditions':[{'type':'Di
         assertEquals(expected, describe(plan) + message);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', -86400", "'', 86400", "indexed, -86400", "indexed, 86400"})
+    void backoffIgnoresAClockStep(String mode, long step) {
+        String spec =
+                mode.isEmpty()
+                        ? "'parallelism':1"
+                        : "'completionMode':'Indexed','completions':1,'backoffLimitPerIndex':1";
+        var state = new JobState(JobCases.job(spec, ""), JobCases.pods("0=fail@4"), Set.of());
+        var time = new Timeline(NOW.plusSeconds(step), NOW, UnaryOperator.identity());
+
+        assertEquals(
+                "again 6",
+                describe(JobPlan.of(state, new KnownJob("uid-job").backoff(state, time), time)));
+    }
+
     private static void assertPlan(String spec, String status, String pods, String expected) {
         var state = new JobState(JobCases.job(spec, status), JobCases.pods(pods), Set.of());
-        PodBackoff backoff = new KnownJob("uid-job").backoff(state, NOW);
-        assertEquals(expected, describe(JobPlan.of(state, backoff, NOW)));
+        PodBackoff backoff = new KnownJob("uid-job").backoff(state, Timeline.at(NOW));
+        assertEquals(expected, describe(JobPlan.of(state, backoff, Timeline.at(NOW))));
     }
 
     private static String describe(JobPlan plan) {

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.controllers.workload.JobStates;
+import io.trireme.controllers.workload.Timeline;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -157,7 +158,11 @@ one that the Job ended for has not failed | 'completions':3,'parallelism':3,'bac
     /** As if all steps of the Job's plan succeeded. */
     private static StatusPlan plan(Job job, List<Pod> pods) {
         var state = new JobState(job, pods, Set.of());
-        JobPlan plan = JobPlan.of(state, new KnownJob("uid-job").backoff(state, NOW), NOW);
+        JobPlan plan =
+                JobPlan.of(
+                        state,
+                        new KnownJob("uid-job").backoff(state, Timeline.at(NOW)),
+                        Timeline.at(NOW));
         return StatusPlan.of(state, plan, plan.create().size(), plan.delete(), NOW);
     }
 

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.TolerationBuilder;
 import io.trireme.controllers.Words;
 import io.trireme.controllers.tainteviction.EvictionPlan.Leave;
 import io.trireme.controllers.tainteviction.EvictionPlan.Stay;
+import io.trireme.controllers.workload.Timeline;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
@@ -43,7 +44,8 @@ class EvictionPlanTest {
                 EvictionPlan.of(
                         pod,
                         Words.each(taints).stream().map(EvictionPlanTest::taint).toList(),
-                        SEEN);
+                        SEEN,
+                        Timeline.at(SEEN));
 
         assertEquals(
                 leaves == null ? new Stay() : new Leave(ADDED.plusSeconds(leaves)), plan, name);
