@@ -1,6 +1,7 @@
 package io.trireme.clients;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.cluster.ControllerCalls;
 import io.trireme.chaos.cluster.RunningCluster;
@@ -8,30 +9,25 @@ import io.trireme.chaos.cluster.RunningCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Bad input that stays keeps no controller busy: with all of it in the cluster nobody changes
- * anything for a minute, and the servers' metrics tell how often controllers called the API. Prints
- * the table of docs/benchmarks.md. {@code -Dflows=bad-quota} is for a closer look at one.
+ * anything for two minutes, and the servers' metrics tell how often controllers called the API.
+ * Prints the table of docs/benchmarks.md. {@code -Dflows=bad-quota} is for a closer look at one.
  */
 @ClientTest
 @Tag("chaos")
 final class HotLoopIT {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    /**
-     * Three minutes are tried. In one of them all may be looked at once, as when the controllers
-     * move to another server a minute after the start.
-     */
-    private static final Duration LIMIT = Duration.ofSeconds(220);
+    /** The controllers move to another server a minute after the start, which this includes. */
+    private static final int MINUTES = 2;
 
     /** Of one controller in the minute; a loop that waits for nothing makes thousands. */
     private static final long CALLS_MAX = 120;
@@ -47,26 +43,28 @@ final class HotLoopIT {
                 plays.get(name).steps();
             }
 
-            print(plays.keySet(), awaitMinuteAtRest(cluster));
+            NavigableMap<String, Long> before = ControllerCalls.of(cluster);
+            for (int minute = 1; minute <= MINUTES; minute++) {
+                NavigableMap<String, Long> after =
+                        await().pollDelay(MINUTE)
+                                .atMost(MINUTE.multipliedBy(2))
+                                .until(() -> ControllerCalls.of(cluster), _ -> true);
+                assertTrue(
+                        after.containsKey("namespace-controller"),
+                        "the metrics count calls: " + after);
+                NavigableMap<String, Long> calls = between(before, after);
+                print(plays.keySet(), calls);
+                assertTrue(
+                        calls.values().stream().allMatch(count -> count <= CALLS_MAX),
+                        "minute " + minute + ": " + calls);
+                before = after;
+            }
             for (FlowPlay play : plays.values()) {
                 play.clearing();
             }
         } finally {
             workspaces.forEach(Workspace::close);
         }
-    }
-
-    private static NavigableMap<String, Long> awaitMinuteAtRest(RunningCluster cluster)
-            throws IOException, InterruptedException {
-        var last = new AtomicReference<>(ControllerCalls.of(cluster));
-        return await().pollInterval(MINUTE)
-                .atMost(LIMIT)
-                .until(
-                        () -> {
-                            var now = ControllerCalls.of(cluster);
-                            return between(last.getAndSet(now), now);
-                        },
-                        HotLoopIT::isRest);
     }
 
     private static void print(Set<String> flows, NavigableMap<String, Long> calls) {
@@ -77,12 +75,6 @@ final class HotLoopIT {
                 .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
                 .forEach(one -> System.out.printf("| `%s` | %d |%n", one.getKey(), one.getValue()));
         System.out.println("| all others | 0 |");
-    }
-
-    private static boolean isRest(NavigableMap<String, Long> calls) {
-        // The namespace that cannot go is looked at now and then.
-        return calls.containsKey("namespace-controller")
-                && calls.values().stream().allMatch(count -> count <= CALLS_MAX);
     }
 
     /** The controllers that called, and how often. */

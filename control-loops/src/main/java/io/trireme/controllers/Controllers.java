@@ -130,7 +130,9 @@ final class Controllers {
                                             p.metrics())),
                     new Entry(
                             NamespaceLoop.NAME,
-                            p -> NamespaceLoop.of(p.caches(), p.workers(), p.metrics())),
+                            p ->
+                                    NamespaceLoop.of(
+                                            p.caches(), p.metadata(), p.workers(), p.metrics())),
                     new Entry(
                             ServiceAccountLoop.NAME,
                             p -> ServiceAccountLoop.of(p.caches(), p.workers(), p.metrics())),

@@ -6,6 +6,7 @@ import static io.trireme.controllers.TestObjects.deployment;
 import static io.trireme.controllers.TestObjects.namespace;
 import static io.trireme.controllers.TestObjects.owned;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,6 +24,7 @@ import io.trireme.client.DeleteOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -241,5 +243,37 @@ class DeletionControllersTest {
                 .map(path -> path.substring(path.lastIndexOf('/') + 1))
                 .distinct()
                 .toList();
+    }
+
+    @Test
+    void newLeaderMakesNoPassOverAHeldNamespaceUntilItIsReleased() throws InterruptedException {
+        cluster.server.add(namespace("shop"));
+        cluster.server.add(configMap("held", List.of("example.com/nobody")));
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
+            shop.deleteNamespace("shop");
+            eventually(
+                    () ->
+                            assertTrue(
+                                    shop.namespaceCondition("NamespaceContentRemaining")
+                                            .contains("configmaps")));
+        }
+
+        try (var next = cluster.openManager(ControllerManagerConfig.of("b", "PEM"))) {
+            eventually(() -> assertTrue(next.leadership().leading()));
+            // Its caches are cold at first, which may cost a pass.
+            cluster.awaitNoWrites();
+            long passes = passes();
+            await().during(Duration.ofSeconds(3))
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> passes() <= passes + 1);
+
+            shop.release("held");
+
+            eventually(() -> assertTrue(cluster.find(Namespace.class, "shop").isEmpty()));
+        }
+    }
+
+    private long passes() {
+        return shop.calls("GET", "/api/v1/namespaces/shop");
     }
 }

@@ -13,6 +13,7 @@ import io.trireme.controllers.discovery.ApiCatalog;
 import io.trireme.controllers.discovery.ServedResource;
 import io.trireme.controllers.workload.Finalizers;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -37,7 +38,7 @@ final class NamespaceContent {
     }
 
     /** What is there of one resource, up to the first object that is not being deleted. */
-    private static final class Found {
+    static final class Found {
         private int objects;
         private final SortedMap<String, Integer> finalizers = new TreeMap<>();
         private boolean untouched;
@@ -47,6 +48,11 @@ final class NamespaceContent {
             objects++;
             Finalizers.of(metadata).forEach(one -> Sweep.count(finalizers, one, 1));
             untouched |= metadata.getDeletionTimestamp() == null;
+        }
+
+        /** Whether an object is not being deleted yet. */
+        boolean untouched() {
+            return untouched;
         }
 
         void addTo(Sweep sweep, ServedResource resource) {
@@ -71,15 +77,7 @@ final class NamespaceContent {
         }
         var sweep =
                 new Sweep(catalog.staleGroups(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
-        SortedMap<Integer, List<ServedResource>> stages =
-                catalog.resources().stream()
-                        .filter(one -> one.namespaced() && one.can("delete") && one.can("list"))
-                        .collect(
-                                Collectors.groupingBy(
-                                        one -> stage(one, stayed),
-                                        TreeMap::new,
-                                        Collectors.toList()));
-        for (List<ServedResource> stage : stages.values()) {
+        for (List<ServedResource> stage : stages(catalog.resources(), stayed)) {
             for (ServedResource one : stage) {
                 empty(namespace, one, sweep);
             }
@@ -88,6 +86,17 @@ final class NamespaceContent {
             }
         }
         return sweep;
+    }
+
+    /** The resources to empty, in groups; each waits until the one before it is empty. */
+    static Collection<List<ServedResource>> stages(
+            Collection<ServedResource> resources, Set<String> stayed) {
+        return resources.stream()
+                .filter(one -> one.namespaced() && one.can("delete") && one.can("list"))
+                .collect(
+                        Collectors.groupingBy(
+                                one -> stage(one, stayed), TreeMap::new, Collectors.toList()))
+                .values();
     }
 
     /**

@@ -9,8 +9,10 @@ import io.trireme.api.pod.Timestamps;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
+import io.trireme.client.informer.Informer;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.ClusterCaches;
+import io.trireme.controllers.cache.MetadataCaches;
 import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
@@ -39,6 +41,11 @@ public final class NamespaceLoop {
     private static final Logger log = LoggerFactory.getLogger(NamespaceLoop.class);
     private static final String FINALIZER = "kubernetes";
 
+    /** The longest time without a pass, in case a cache is stale or a resource has none. */
+    private static final Duration PASS_PERIOD_MAX = Duration.ofMinutes(5);
+
+    private final Informer<Namespace> cache;
+    private final CachedContent cachedContent;
     private final LeaderTerm term;
     private final Timelines<String> timelines;
     private final ResourceClient<Namespace> namespaces;
@@ -47,7 +54,12 @@ public final class NamespaceLoop {
     /** By namespace: what its last pass left. */
     private final Map<String, Remainder> remainders = new ConcurrentHashMap<>();
 
-    private NamespaceLoop(LeaderTerm term) {
+    /** By namespace: since when the caches have made passes unnecessary. */
+    private final Map<String, Instant> heldSince = new ConcurrentHashMap<>();
+
+    private NamespaceLoop(Informer<Namespace> cache, MetadataCaches metadata, LeaderTerm term) {
+        this.cache = cache;
+        this.cachedContent = new CachedContent(metadata);
         this.term = term;
         this.timelines = new Timelines<>(term);
         this.namespaces = term.client().resource(Namespace.class);
@@ -55,7 +67,8 @@ public final class NamespaceLoop {
     }
 
     /** The controller, watching from now on. */
-    public static ControlLoop of(ClusterCaches caches, int workers, MetricRegistry metrics) {
+    public static ControlLoop of(
+            ClusterCaches caches, MetadataCaches metadata, int workers, MetricRegistry metrics) {
         WorkQueue<String> queue = QueueLoop.queue(NAME, metrics);
         caches.namespaces()
                 .addHandler(
@@ -80,7 +93,11 @@ public final class NamespaceLoop {
                                     }
                                 }));
         return new QueueLoop<>(
-                NAME, NAME, workers, queue, term -> new NamespaceLoop(term)::reconcile);
+                NAME,
+                NAME,
+                workers,
+                queue,
+                term -> new NamespaceLoop(caches.namespaces(), metadata, term)::reconcile);
     }
 
     private static void wake(WorkQueue<String> queue, Namespace namespace) {
@@ -99,6 +116,38 @@ public final class NamespaceLoop {
     }
 
     private Optional<Duration> reconcile(String name) throws InterruptedException {
+        if (isUnchanged(name)) {
+            Instant now = term.steady().instant();
+            Duration held = Duration.between(heldSince.computeIfAbsent(name, _ -> now), now);
+            if (held.compareTo(PASS_PERIOD_MAX) < 0) {
+                return Optional.of(Remainder.pauseAfter(held));
+            }
+        }
+        heldSince.remove(name);
+        return pass(name);
+    }
+
+    /**
+     * Whether the caches show just what the namespace's conditions report. Both are there on every
+     * server, so a new leader does not start over with a namespace that finalizers hold.
+     */
+    private boolean isUnchanged(String name) {
+        Optional<Namespace> cached =
+                cache.find(ObjectKey.clusterScoped(name))
+                        .filter(TerminatingNamespaces::isTerminating)
+                        .filter(one -> finalizers(one).contains(FINALIZER));
+        if (cached.isEmpty()) {
+            return false;
+        }
+        List<NamespaceCondition> reported = conditions(cached.get());
+        return cachedContent
+                .findHeld(name)
+                .map(sweep -> NamespaceConditions.after(reported, sweep, term.clock().instant()))
+                .filter(reported::equals)
+                .isPresent();
+    }
+
+    private Optional<Duration> pass(String name) throws InterruptedException {
         Optional<Namespace> found = namespaces.find("", name);
         if (found.isEmpty() || !TerminatingNamespaces.isTerminating(found.get())) {
             timelines.forget(name);
@@ -126,7 +175,8 @@ public final class NamespaceLoop {
                                 .orElse(Set.of()));
         namespace = writeConditionsIfAllowed(namespace, sweep);
         if (!sweep.clean()) {
-            var remainder = Remainder.of(sweep, before, began, late);
+            // A new leader continues the backoff of the last one.
+            var remainder = Remainder.of(sweep, before, before.isEmpty() ? deletedAt : began, late);
             remainders.put(name, remainder);
             return Optional.of(remainder.pause(began));
         }
@@ -157,10 +207,7 @@ public final class NamespaceLoop {
 
     private Namespace writeConditions(Namespace namespace, Sweep sweep)
             throws InterruptedException {
-        List<NamespaceCondition> before =
-                namespace.getStatus() == null || namespace.getStatus().getConditions() == null
-                        ? List.of()
-                        : namespace.getStatus().getConditions();
+        List<NamespaceCondition> before = conditions(namespace);
         List<NamespaceCondition> after =
                 NamespaceConditions.after(before, sweep, term.clock().instant());
         if (after.equals(before)) {
@@ -209,6 +256,12 @@ public final class NamespaceLoop {
                 throw e;
             }
         }
+    }
+
+    private static List<NamespaceCondition> conditions(Namespace namespace) {
+        return namespace.getStatus() == null || namespace.getStatus().getConditions() == null
+                ? List.of()
+                : namespace.getStatus().getConditions();
     }
 
     private static List<String> finalizers(Namespace namespace) {

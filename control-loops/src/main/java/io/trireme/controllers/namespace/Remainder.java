@@ -39,7 +39,11 @@ record Remainder(Set<String> resources, Instant since, boolean complete) {
      * of the last pod is told, and is not waited for.
      */
     Duration pause(Instant now) {
-        Duration quarter = Duration.between(since, now).dividedBy(4);
+        return pauseAfter(Duration.between(since, now));
+    }
+
+    static Duration pauseAfter(Duration unchanged) {
+        Duration quarter = unchanged.dividedBy(4);
         if (quarter.compareTo(PAUSE_MIN) < 0) {
             return PAUSE_MIN;
         }
