@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 class DeletionControllersTest {
     private final FakeCluster cluster = new FakeCluster();
@@ -223,7 +224,17 @@ class DeletionControllersTest {
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
             shop.deleteNamespace("shop");
 
-            eventually(() -> assertEquals(List.of("pods", "configmaps"), listedInTheLastPass()));
+            // Only a change of what holds it causes another pass.
+            var changes = new AtomicInteger();
+            eventually(
+                    () -> {
+                        shop.patch(
+                                ConfigMap.class,
+                                "held",
+                                "{\"metadata\":{\"finalizers\":[\"example.com/hold-%d\"]}}"
+                                        .formatted(changes.incrementAndGet()));
+                        assertEquals(List.of("pods", "configmaps"), listedInTheLastPass());
+                    });
 
             shop.release("held");
             eventually(() -> assertTrue(cluster.find(Namespace.class, "shop").isEmpty()));

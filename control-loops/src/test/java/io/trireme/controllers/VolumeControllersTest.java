@@ -7,6 +7,7 @@ import static io.trireme.controllers.volume.TestVolumes.storageClass;
 import static io.trireme.controllers.volume.TestVolumes.volume;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.PersistentVolume;
@@ -187,7 +188,9 @@ class VolumeControllersTest {
     void claimIsNotLostBecauseItsVolumeComesLate() throws InterruptedException {
         cluster.server.add(claim("c", "1Gi"));
         try (var _ = open()) {
-            eventually(() -> assertEquals("Pending", claimed("c").getStatus().getPhase()));
+            // The Event shows that the controller has its caches; a claim is Pending from the
+            // start.
+            eventually(() -> assertFalse(shop.messages("ProvisioningFailed").isEmpty()));
             cluster.server.intercept(
                     call -> {
                         if (call.pathAndQuery().startsWith("/api/v1/persistentvolumes?")) {
