@@ -16,6 +16,7 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
+import io.trireme.client.informer.OwnWrites;
 import io.trireme.client.informer.RequiredInformers;
 import io.trireme.client.queue.RetryPolicy;
 import io.trireme.client.queue.WorkQueue;
@@ -25,6 +26,7 @@ import io.trireme.controllers.horizontalpodautoscaler.AutoscalerPlan.Rescale;
 import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
+import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.loop.Timelines;
 import io.trireme.controllers.scale.Scales;
@@ -59,6 +61,7 @@ public final class HorizontalPodAutoscalerLoop {
     private final Parts parts;
     private final LeaderTerm term;
     private final Timelines<ObjectKey> timelines;
+    private final OwnWrites<HorizontalPodAutoscaler> writes;
     private final Scales scales;
     private final MetricsApi metrics;
     private final ResourceClient<HorizontalPodAutoscaler> autoscalers;
@@ -74,6 +77,7 @@ public final class HorizontalPodAutoscalerLoop {
 
     private HorizontalPodAutoscalerLoop(Parts parts, LeaderTerm term) {
         this.parts = parts;
+        this.writes = new OwnWrites<>(parts.autoscalers());
         this.term = term;
         this.timelines = new Timelines<>(term);
         this.scales = new Scales(parts.metadata(), term.client());
@@ -109,6 +113,9 @@ public final class HorizontalPodAutoscalerLoop {
     }
 
     private Optional<Duration> reconcile(ObjectKey key) throws InterruptedException {
+        if (!writes.settled(key)) {
+            return Optional.of(OwnerWrites.CACHE_WAIT);
+        }
         Optional<HorizontalPodAutoscaler> cached = parts.autoscalers().find(key);
         if (cached.isEmpty()) {
             histories.remove(key);
@@ -282,11 +289,11 @@ public final class HorizontalPodAutoscalerLoop {
             return;
         }
         try {
-            HorizontalPodAutoscaler _ =
-                    autoscalers.updateStatus(
-                            new HorizontalPodAutoscalerBuilder(autoscaler)
-                                    .withStatus(draft.status())
-                                    .build());
+            var changed =
+                    new HorizontalPodAutoscalerBuilder(autoscaler)
+                            .withStatus(draft.status())
+                            .build();
+            writes.wrote(ObjectKey.of(autoscaler), autoscalers.updateStatus(changed));
         } catch (ApiClientException e) {
             if (!e.isConflict() && !e.isNotFound()) {
                 term.events().warning(autoscaler, "FailedUpdateStatus", e.getMessage());
