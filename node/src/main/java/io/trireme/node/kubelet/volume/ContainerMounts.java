@@ -114,13 +114,14 @@ final class ContainerMounts {
 
     private static Cri.Mount toCri(VolumeMount mount, String hostPath, boolean alwaysReadOnly) {
         boolean readOnly = requireNonNullElse(mount.getReadOnly(), false);
-        String recursive = requireNonNullElse(mount.getRecursiveReadOnly(), "Disabled");
+        // IfPossible stays off: a runtime that cannot do it would reject the container.
+        boolean recursive = "Enabled".equals(mount.getRecursiveReadOnly());
         String mountPath = mount.getMountPath();
         return Cri.Mount.newBuilder()
                 .setContainerPath(mountPath.startsWith("/") ? mountPath : "/" + mountPath)
                 .setHostPath(hostPath)
                 .setReadonly(readOnly || alwaysReadOnly)
-                .setRecursiveReadOnly(readOnly && !recursive.equals("Disabled"))
+                .setRecursiveReadOnly(readOnly && recursive)
                 .setPropagation(
                         propagation(requireNonNullElse(mount.getMountPropagation(), "None")))
                 .build();
