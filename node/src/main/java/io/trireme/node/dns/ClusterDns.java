@@ -67,7 +67,7 @@ public final class ClusterDns implements AutoCloseable {
         var metrics = new DnsMetrics(context.metrics());
         this.directory = new ServiceDirectory(context.informers());
         this.forwarder = new Forwarder(new DnsClient(loop, UPSTREAM_TIMEOUT), metrics);
-        var zone = new ClusterZone(config, directory, context.random());
+        var zone = new ZoneCache(config, directory, context.random());
         this.responder = new Responder(new Resolver(zone, forwarder), metrics);
         this.peers = new Peers(config, context, loop);
     }

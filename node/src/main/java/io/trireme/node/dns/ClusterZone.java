@@ -17,7 +17,6 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
 
 /**
  * The records of the Kubernetes DNS specification 1.1.0, and what CoreDNS adds to them: pod
@@ -37,17 +35,15 @@ final class ClusterZone {
 
     private final ServiceDirectory directory;
     private final InetAddress ownAddress;
-    private final RandomGenerator random;
     private final String origin;
     private final String suffix;
     private final ResourceRecord soa;
     private final Answer noData;
     private final Answer noName;
 
-    ClusterZone(ClusterDnsConfig config, ServiceDirectory directory, RandomGenerator random) {
+    ClusterZone(ClusterDnsConfig config, ServiceDirectory directory) {
         this.directory = directory;
         this.ownAddress = config.address();
-        this.random = random;
         this.origin = config.domain() + ".";
         this.suffix = "." + origin;
         // Serial, refresh, retry and expiry matter only to zone transfers, which are refused.
@@ -194,8 +190,6 @@ final class ClusterZone {
                 records.add(address(question.name(), host.address()));
             }
         }
-        // Most clients use the first address, and a truncated response holds only the first ones.
-        Collections.shuffle(records, random);
         return select(question, records);
     }
 

@@ -25,7 +25,8 @@ final class MessageEncoder {
         boolean isEndOf(String other, int otherFrom) {
             int length = name.length() - from;
             return length == other.length() - otherFrom
-                    && name.regionMatches(true, from, other, otherFrom, length);
+                    && ((from == 0 && name.equals(other))
+                            || name.regionMatches(true, from, other, otherFrom, length));
         }
     }
 

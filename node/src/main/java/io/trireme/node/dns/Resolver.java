@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 final class Resolver {
     private static final int ALIASES_MAX = 8;
 
-    private final ClusterZone zone;
+    private final ZoneCache zone;
     private final Forwarder forwarder;
 
-    Resolver(ClusterZone zone, Forwarder forwarder) {
+    Resolver(ZoneCache zone, Forwarder forwarder) {
         this.zone = zone;
         this.forwarder = forwarder;
     }

@@ -64,6 +64,11 @@ final class ServiceDirectory {
         return services.awaitRevision("0", limit) && slices.awaitRevision("0", limit);
     }
 
+    /** Returns a value that differs after every change. */
+    List<String> resourceVersions() {
+        return List.of(services.lastResourceVersion(), slices.lastResourceVersion());
+    }
+
     Optional<Service> find(String namespace, String name) {
         return services.find(new ObjectKey(namespace, name));
     }

@@ -1,5 +1,6 @@
 package io.trireme.node.dns;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -156,6 +158,39 @@ final class ClusterZoneIT {
         assertHas(
                 dns.dig("+noall +additional _sql._tcp.db.ns.svc.cluster.local SRV"),
                 "db-0.db.ns.svc.cluster.local.\\s+5\\s+IN\\s+A\\s+10.1.0.1");
+    }
+
+    @Test
+    void changesShowInAnswersThatWereGivenBefore() throws InterruptedException {
+        String query = "late.ns.svc.cluster.local A";
+        assertEquals("NXDOMAIN", dns.summary(query));
+
+        dns.putService("late", "`clusterIP`:`10.96.0.6`");
+        await().until(() -> dns.summary(query).equals("NOERROR; A 10.96.0.6"));
+        dns.putService("late", "`clusterIP`:`None`");
+        await().until(() -> dns.summary(query).equals("NXDOMAIN"));
+        dns.addSlice("late", "`endpoints`:[{`addresses`:[`10.1.0.9`]}]");
+        await().until(() -> dns.summary(query).equals("NOERROR; A 10.1.0.9"));
+    }
+
+    @Test
+    void everyAddressComesFirstSometimes() throws IOException {
+        var first = new TreeSet<Byte>();
+        try (var client = new UdpPeer()) {
+            for (int id = 0; id < 50; id++) {
+                client.send(LoopbackDns.query(id, "db.ns.svc.cluster.local."), dns.address);
+                first.add(
+                        client.receive()
+                                .message()
+                                .answer()
+                                .records()
+                                .getFirst()
+                                .data()
+                                .before()[3]);
+            }
+        }
+
+        assertEquals("[1, 2]", first.toString());
     }
 
     @Test

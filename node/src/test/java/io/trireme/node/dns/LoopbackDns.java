@@ -49,7 +49,7 @@ final class LoopbackDns implements AutoCloseable {
         var metrics = new DnsMetrics(node.context.metrics());
         forwarder = new Forwarder(new DnsClient(loop, upstreamTimeout), metrics);
         var zone =
-                new ClusterZone(
+                new ZoneCache(
                         config, new ServiceDirectory(node.context.informers()), new Random(1));
         address = listen(loop, new Responder(new Resolver(zone, forwarder), metrics), 20);
     }
