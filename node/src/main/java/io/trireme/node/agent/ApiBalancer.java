@@ -9,6 +9,7 @@ import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.agent.ServerConnection.Health;
+import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,9 +37,9 @@ import javax.net.ssl.SSLContext;
 
 /**
  * The agent's load balancer for the API. It keeps one connection to one server and checks its
- * health every second, and at once when a call fails. When the server is unreachable or not ready
- * and another is ready, it moves there. Watches then end as if the server had ended them, so
- * informers resume on the new server from their last resourceVersion.
+ * health often while calls wait, rarely while idle, and at once when a call fails. When the server
+ * is unreachable or not ready and another is ready, it moves there. Watches then end as if the
+ * server had ended them, so informers resume on the new server from their last resourceVersion.
  *
  * <p>A failed call is repeated on the new server only if it certainly had no effect.
  */
@@ -46,15 +47,22 @@ final class ApiBalancer implements ApiTransport {
     private static final Logger log = LoggerFactory.getLogger(ApiBalancer.class);
 
     /**
-     * @param interval between two health checks
+     * @param interval between two health checks while a call waits for its response
+     * @param idleInterval between two health checks otherwise; they are an idle agent's main work
      * @param timeout of a health check on the open connection
      * @param connectTimeout of a health check on a new connection
      * @param stagger the head start of each candidate over the next
      */
-    record Timing(Duration interval, Duration timeout, Duration connectTimeout, Duration stagger) {
+    record Timing(
+            Duration interval,
+            Duration idleInterval,
+            Duration timeout,
+            Duration connectTimeout,
+            Duration stagger) {
         static final Timing DEFAULT =
                 new Timing(
-                        Duration.ofSeconds(1),
+                        Duration.ofMillis(500),
+                        Duration.ofSeconds(3),
                         Duration.ofSeconds(2),
                         Duration.ofSeconds(5),
                         Duration.ofMillis(250));
@@ -173,7 +181,7 @@ final class ApiBalancer implements ApiTransport {
 
     private void run() throws InterruptedException {
         while (true) {
-            var _ = checkRequests.tryAcquire(timing.interval().toNanos(), TimeUnit.NANOSECONDS);
+            awaitNextCheck();
             switching.lockInterruptibly();
             try {
                 synchronized (this) {
@@ -189,6 +197,14 @@ final class ApiBalancer implements ApiTransport {
                 }
             }
         }
+    }
+
+    private void awaitNextCheck() throws InterruptedException {
+        var due = Deadline.in(timing.idleInterval());
+        boolean requested;
+        do {
+            requested = checkRequests.tryAcquire(timing.interval().toNanos(), TimeUnit.NANOSECONDS);
+        } while (!requested && !due.passed() && !current().hasCalls());
     }
 
     private void check(ServerConnection connection) throws InterruptedException {

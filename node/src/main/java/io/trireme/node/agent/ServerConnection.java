@@ -44,6 +44,10 @@ final class ServerConnection {
         return transport;
     }
 
+    synchronized boolean hasCalls() {
+        return calls > 0;
+    }
+
     void release() {
         boolean last;
         synchronized (this) {

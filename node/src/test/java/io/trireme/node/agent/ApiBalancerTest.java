@@ -127,6 +127,10 @@ final class ApiBalancerTest {
     private final List<FakeServer> servers = List.of(a, b, c);
 
     private ApiBalancer open(Duration checkInterval) {
+        return open(checkInterval, Duration.ofDays(1));
+    }
+
+    private ApiBalancer open(Duration checkInterval, Duration idleInterval) {
         return ApiBalancer.open(
                 () -> servers.stream().map(server -> server.url).toList(),
                 url ->
@@ -136,7 +140,11 @@ final class ApiBalancerTest {
                                         .findFirst()
                                         .orElseThrow()),
                 new ApiBalancer.Timing(
-                        checkInterval, Duration.ofMillis(300), LIMIT, Duration.ofMillis(10)));
+                        checkInterval,
+                        idleInterval,
+                        Duration.ofMillis(300),
+                        LIMIT,
+                        Duration.ofMillis(10)));
     }
 
     private static String responder(ApiResponse response) {
@@ -176,6 +184,15 @@ final class ApiBalancerTest {
                 var watch = balancer.stream(READ)) {
             a.state = State.SILENT;
             assertEquals("b", responder(balancer.call(READ)));
+            assertEquals(Optional.empty(), watch.nextLine());
+        }
+    }
+
+    @Test
+    void watchLeavesASilentServerWithoutAnyCall() throws Exception {
+        try (var balancer = open(Duration.ofMillis(10), Duration.ofMillis(50));
+                var watch = balancer.stream(READ)) {
+            a.state = State.SILENT;
             assertEquals(Optional.empty(), watch.nextLine());
         }
     }
