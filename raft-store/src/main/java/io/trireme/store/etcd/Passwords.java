@@ -9,6 +9,7 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -84,7 +85,12 @@ final class Passwords {
         return password.getBytes(StandardCharsets.UTF_8);
     }
 
-    private <T> T inTurn(Supplier<T> work) {
+    /**
+     * Runs a hash on a platform thread. Virtual threads are not preempted, so on two cores two
+     * logins would stop all of the process's virtual threads, API requests and Lease renewals among
+     * them.
+     */
+    <T> T inTurn(Supplier<T> work) {
         try {
             if (!slots.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
                 throw EtcdErrors.tooManyRequests();
@@ -94,7 +100,8 @@ final class Passwords {
             throw EtcdErrors.stopped();
         }
         try {
-            return work.get();
+            var thread = Thread.ofPlatform().daemon().name("etcd-bcrypt");
+            return CompletableFuture.supplyAsync(work, thread::start).join();
         } finally {
             slots.release();
         }

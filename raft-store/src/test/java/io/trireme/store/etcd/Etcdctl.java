@@ -54,6 +54,9 @@ final class Etcdctl {
         var same = new Etcdctl(List.of(), List.of());
         same.command.clear();
         same.command.addAll(command);
+        // The dial timeout, 2 s by default, covers the whole login: a TLS handshake and a bcrypt,
+        // which is slow on purpose, for each endpoint that is tried. That would be a test of speed.
+        same.command.add("--dial-timeout=" + SECONDS_MAX / 2 + "s");
         same.command.add("--user=" + user);
         return same;
     }

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 
 /** Passwords are kept as etcd keeps them. */
 class PasswordsTest {
@@ -61,6 +62,14 @@ class PasswordsTest {
                     Status.Code.INVALID_ARGUMENT,
                     "etcdserver: the hashed password is no bcrypt hash of cost 4 to 14",
                     () -> Passwords.ready(text));
+        }
+    }
+
+    @Test
+    void hashingDoesNotOccupyACarrierOfVirtualThreads() throws Exception {
+        try (var calls = Executors.newVirtualThreadPerTaskExecutor()) {
+            assertFalse(
+                    calls.submit(() -> passwords.inTurn(Thread::currentThread)).get().isVirtual());
         }
     }
 
