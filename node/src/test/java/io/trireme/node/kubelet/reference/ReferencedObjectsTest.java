@@ -63,6 +63,7 @@ final class ReferencedObjectsTest {
         node.objects.track(FakeNode.pod("u1", NAMES_A));
         node.objects.track(FakeNode.pod("u1", NAMES_A));
         node.objects.track(FakeNode.pod("u2", NAMES_A));
+        await().until(() -> requests("watch=true").size() == 1);
         assertEquals(Optional.empty(), valueOfA());
 
         node.put(ConfigMap.class, "other", "`data`:{`k`:`0`}");
