@@ -12,6 +12,12 @@ import java.util.List;
  * them in batches while the response is written.
  */
 final class ServedObjects {
+    /**
+     * Virtual threads are not preempted, and a pass that sends little (metadata, the sizes of a
+     * protobuf list) never blocks. It yields after so many bytes of objects.
+     */
+    private static final int YIELD_BYTES = 512 << 10;
+
     private final Resource resource;
     private final List<StoredObject> stored;
     private final ReplyMemory memory;
@@ -36,11 +42,18 @@ final class ServedObjects {
         return resource.view().remote() ? resource.withView(ObjectView.IDENTITY) : resource;
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // yields a virtual thread's carrier
     void forEach(Visitor visitor) throws IOException, InterruptedException {
         int visited = 0;
+        int bytes = 0;
         while (visited < stored.size()) {
             for (var object : visited == 0 ? firstBatch : convertFrom(visited)) {
                 visitor.visit(object, visited++ == 0);
+                bytes += object.body().sizeBytes();
+                if (bytes >= YIELD_BYTES) {
+                    bytes = 0;
+                    Thread.yield();
+                }
             }
         }
     }
