@@ -22,6 +22,7 @@ import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
+import io.trireme.store.TransactionOutcome;
 import io.trireme.store.memory.ForwardingStore;
 import io.trireme.store.memory.InMemoryStore;
 
@@ -44,7 +45,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /** Objects whose bodies stay in the store are loaded, read, watched and deleted like others. */
 final class LargeObjectsTest {
@@ -65,6 +68,7 @@ final class LargeObjectsTest {
         private static final long ANSWER_BYTES_MAX = 4 << 20;
 
         private volatile Runnable afterPageWithMore = () -> {};
+        private volatile Runnable beforeDelete = () -> {};
 
         LimitedStore() {
             super(new InMemoryStore());
@@ -85,6 +89,14 @@ final class LargeObjectsTest {
                 afterPageWithMore.run();
             }
             return outcome;
+        }
+
+        @Override
+        public TransactionOutcome commit(Transaction transaction, AnswerSpace space) {
+            if (transaction.then().getFirst() instanceof Operation.Delete) {
+                beforeDelete.run();
+            }
+            return super.commit(transaction, space);
         }
 
         void compactAll() {
@@ -333,6 +345,22 @@ final class LargeObjectsTest {
         var items = Json.parse(sink.bytes()).path("items");
         assertEquals(COUNT, items.size());
         assertEquals(name(0), items.at("/0/metadata/name").asString());
+        assertEquals(0, registry.get(MAPS).json().path("items").size());
+    }
+
+    @Test
+    void aCollectionIsDeletedNoMoreAtOnceThanFitsTheBudget() throws InterruptedException {
+        var inside = new AtomicInteger();
+        var most = new AtomicInteger();
+        store.beforeDelete =
+                () -> {
+                    most.accumulateAndGet(inside.incrementAndGet(), Math::max);
+                    // Blocks as a replicated write does, so that other deletes can begin.
+                    LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+                    inside.decrementAndGet();
+                };
+        assertEquals(200, registry.call("DELETE", MAPS, "").status());
+        assertEquals(1, most.get());
         assertEquals(0, registry.get(MAPS).json().path("items").size());
     }
 

@@ -3,6 +3,7 @@ package io.trireme.apiserver.registry.cache;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Store;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,6 +24,7 @@ public final class CacheMemory {
     private final long heapBytes;
     private final Encodings encodings;
     private final BodyReader bodies;
+    private final ByteBudget changes;
 
     private volatile long costBytes;
 
@@ -36,6 +38,7 @@ public final class CacheMemory {
         this.heapBytes = heapBytes;
         encodings = new Encodings(heapBytes / 8);
         bodies = new BodyReader(store, heapBytes / 32);
+        changes = new ByteBudget(heapBytes / 8, Duration.ofSeconds(30));
     }
 
     public Encodings encodings() {
@@ -44,6 +47,11 @@ public final class CacheMemory {
 
     public BodyReader bodies() {
         return bodies;
+    }
+
+    /** The budget for large objects while they are updated or deleted. */
+    public ByteBudget changes() {
+        return changes;
     }
 
     /** The cost of all stored objects. */

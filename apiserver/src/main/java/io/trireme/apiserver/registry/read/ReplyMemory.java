@@ -2,6 +2,7 @@ package io.trireme.apiserver.registry.read;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.apiserver.registry.cache.ByteBudget;
 import io.trireme.apiserver.registry.object.ObjectView;
 import io.trireme.apiserver.registry.object.StoredObject;
 
@@ -27,7 +28,7 @@ public final class ReplyMemory {
     public ReplyMemory(long heapBytes, MetricRegistry metrics) {
         var cutOff = metrics.counter("trireme_slow_readers_cut_off_total");
         sending = new ByteBudget(heapBytes / 16, WAIT_MAX, STALL_MAX, cutOff::inc);
-        converting = new ByteBudget(heapBytes / 16, WAIT_MAX, STALL_MAX, cutOff::inc);
+        converting = new ByteBudget(heapBytes / 16, WAIT_MAX);
     }
 
     ByteBudget.Reservation reserve(int bytes) throws InterruptedException {

@@ -1,6 +1,8 @@
 package io.trireme.apiserver.registry.write;
 
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.apiserver.registry.cache.BodyInStore;
+import io.trireme.apiserver.registry.cache.ObjectBody;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ObjectStorage;
 import io.trireme.apiserver.registry.object.StoredObject;
@@ -17,6 +19,12 @@ import java.util.function.Supplier;
  */
 final class WriteAttempts {
     private static final int ATTEMPTS_MAX = 100;
+
+    /** A change of a larger object in the store reserves memory first. */
+    private static final int UNRESERVED_BYTES_MAX = 64 << 10;
+
+    /** The copies and trees of an object that a change holds, here and in the store. */
+    private static final int COPIES = 8;
 
     private final ObjectStorage storage;
 
@@ -63,6 +71,22 @@ final class WriteAttempts {
      * @param known the object as it was seen last; empty to ask the store at once
      */
     <T> Optional<T> run(WriteContext context, Optional<StoredObject> known, Plan<T> plan)
+            throws InterruptedException {
+        int size =
+                known.map(StoredObject::body)
+                        .filter(BodyInStore.class::isInstance)
+                        .map(ObjectBody::sizeBytes)
+                        .orElse(0);
+        if (size <= UNRESERVED_BYTES_MAX) {
+            return attempt(context, known, plan);
+        }
+        try (var _ = context.resource().cache().memory().changes().reserve((long) COPIES * size)) {
+            return attempt(context, known, plan);
+        }
+    }
+
+    private <T> Optional<T> attempt(
+            WriteContext context, Optional<StoredObject> known, Plan<T> plan)
             throws InterruptedException {
         var resource = context.resource();
         var key = resource.key(context.namespace(), context.name());

@@ -1,4 +1,4 @@
-package io.trireme.apiserver.registry.read;
+package io.trireme.apiserver.registry.cache;
 
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
@@ -14,7 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * A number of bytes that threads reserve in arrival order. A reservation that has been waiting for
  * a slow client is revoked when others need its bytes, so slow readers cannot starve fast ones.
  */
-final class ByteBudget {
+public final class ByteBudget {
     private static final long CHECK_NANOS = Duration.ofMillis(100).toNanos();
 
     private final long bytesMax;
@@ -32,11 +32,16 @@ final class ByteBudget {
      * @param waitMax how long a caller waits for its bytes
      * @param stallMax how long a reservation may be sending before it can be revoked
      */
-    ByteBudget(long bytesMax, Duration waitMax, Duration stallMax, Runnable onRevoked) {
+    public ByteBudget(long bytesMax, Duration waitMax, Duration stallMax, Runnable onRevoked) {
         this.bytesMax = bytesMax;
         this.waitMax = waitMax;
         this.stallMax = stallMax;
         this.onRevoked = onRevoked;
+    }
+
+    /** A budget whose reservations never send, and so are never revoked. */
+    public ByteBudget(long bytesMax, Duration waitMax) {
+        this(bytesMax, waitMax, Duration.ZERO, () -> {});
     }
 
     /**
@@ -44,7 +49,7 @@ final class ByteBudget {
      *
      * @throws ApiStatusException 429 if they are not free in time
      */
-    Reservation reserve(long bytes) throws InterruptedException {
+    public Reservation reserve(long bytes) throws InterruptedException {
         var reservation = new Reservation(Math.min(bytes, bytesMax));
         long deadline = System.nanoTime() + waitMax.toNanos();
         lock.lockInterruptibly();
@@ -58,7 +63,7 @@ final class ByteBudget {
                             new ApiStatus(
                                     429,
                                     "TooManyRequests",
-                                    "the memory for large responses is in use, please try again later",
+                                    "the memory for large objects is in use, please try again later",
                                     Optional.empty()));
                 }
                 if (waiting.getFirst() == reservation) {
@@ -100,7 +105,7 @@ final class ByteBudget {
     }
 
     /** Reserved bytes; used by the thread that reserved them. */
-    final class Reservation implements AutoCloseable {
+    public final class Reservation implements AutoCloseable {
         private final long bytes;
         private final Thread owner = Thread.currentThread();
         private final Condition turn = lock.newCondition();
@@ -114,7 +119,7 @@ final class ByteBudget {
         }
 
         /** From now on the owner only writes to its client; a revocation interrupts that write. */
-        void startSending() {
+        public void startSending() {
             lock.lock();
             try {
                 sendingSince = System.nanoTime();

@@ -1,4 +1,4 @@
-package io.trireme.apiserver.registry.read;
+package io.trireme.apiserver.registry.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
