@@ -52,7 +52,11 @@ class KubeletIT {
                         .addToLabels("app", name)
                         .endMetadata()
                         .build();
-        pod.setSpec(namespace.client().getKubernetesSerialization().unmarshal("---\n" + yaml, PodSpec.class));
+        pod.setSpec(
+                namespace
+                        .client()
+                        .getKubernetesSerialization()
+                        .unmarshal("---\n" + yaml, PodSpec.class));
         pod.getSpec().setNodeName(NODE);
         if (pod.getSpec().getTerminationGracePeriodSeconds() == null) {
             pod.getSpec().setTerminationGracePeriodSeconds(1L);

@@ -11,22 +11,32 @@ public final class UnsupportedFields {
     private UnsupportedFields() {}
 
     /** The fields without which the pod would be unsafe or broken. It does not start. */
-    public static List<String> blocking(Pod pod, boolean imageVolumes) {
+    public static List<String> blocking(Pod pod, RuntimeFeatures runtime) {
         var fields = new ArrayList<String>();
         PodSpec spec = pod.getSpec();
         if (Boolean.FALSE.equals(spec.getHostUsers())) {
             fields.add("spec.hostUsers: false");
         }
+        if (spec.getSecurityContext() != null
+                && "Strict".equals(spec.getSecurityContext().getSupplementalGroupsPolicy())
+                && !runtime.supplementalGroupsPolicy()) {
+            fields.add("spec.securityContext.supplementalGroupsPolicy (needs containerd 2.0)");
+        }
         if (!spec.getResourceClaims().isEmpty()) {
             fields.add("spec.resourceClaims");
         }
         for (var volume : spec.getVolumes()) {
-            if (volume.getImage() != null && !imageVolumes) {
+            if (volume.getImage() != null && !runtime.imageVolumes()) {
                 fields.add("spec.volumes{" + volume.getName() + "}.image (needs containerd 2.1)");
             }
         }
         for (var container : PodContainer.of(pod)) {
             String path = container.fieldPath();
+            if (!runtime.recursiveReadOnly()
+                    && container.spec().getVolumeMounts().stream()
+                            .anyMatch(mount -> "Enabled".equals(mount.getRecursiveReadOnly()))) {
+                fields.add(path + ".volumeMounts.recursiveReadOnly (needs containerd 2.0)");
+            }
             if (!container.spec().getVolumeDevices().isEmpty()) {
                 fields.add(path + ".volumeDevices");
             }

@@ -6,6 +6,7 @@ import io.trireme.client.metrics.MetricName;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.pod.RuntimeFeatures;
 import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
@@ -140,7 +141,8 @@ public final class RuntimeMonitor implements AutoCloseable {
         return new RuntimeInfo(
                 version.getRuntimeName(),
                 version.getRuntimeVersion(),
-                runtime.findCgroupDriver().equals(Optional.of(Cri.CgroupDriver.SYSTEMD)));
+                runtime.findCgroupDriver().equals(Optional.of(Cri.CgroupDriver.SYSTEMD)),
+                RuntimeFeatures.of(version, runtime.status()));
     }
 
     private Map<String, Map<String, Enum<?>>> list() throws InterruptedException {

@@ -92,15 +92,12 @@ final class PodSetup {
         }
     }
 
-    /**
-     * Whether containers can mount the volumes. Those of a sandbox that is up have been set up, so
-     * a container can restart while the API server is away.
-     */
+    /** Whether containers can mount the volumes. */
     boolean ensureVolumes(Pod pod) throws InterruptedException {
         if (!volumesReady) {
             refreshVolumes(pod);
         }
-        return volumesReady || parts.volumes().podsOnDisk().contains(pod.getMetadata().getUid());
+        return volumesReady;
     }
 
     void refreshVolumes(Pod pod) throws InterruptedException {
@@ -140,8 +137,7 @@ final class PodSetup {
     private Optional<Problem> findObstacle(PodSituation situation) {
         RuntimeHealth health = parts.monitor().health();
         List<String> unsupported =
-                UnsupportedFields.blocking(
-                        situation.pod(), health.info().orElseThrow().supportsImageVolumes());
+                UnsupportedFields.blocking(situation.pod(), health.info().orElseThrow().features());
         if (!unsupported.isEmpty()) {
             return Optional.of(
                     new Problem(

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.trireme.api.pod.Amounts;
+import io.trireme.node.cri.v1.Cri;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,11 +85,26 @@ class AdmissionPlanTest {
                 Scene.pod(
                         """
                         {'hostUsers':false,'volumes':[{'name':'v','image':{'reference':'i'}}],
-                         'containers':[{'name':'a','resources':{'limits':{'ephemeral-storage':'1Gi'}}}]}""");
-        assertEquals(List.of("spec.hostUsers: false"), UnsupportedFields.blocking(pod, true));
+                         'securityContext':{'supplementalGroupsPolicy':'Strict'},
+                         'containers':[{'name':'a','resources':{'limits':{'ephemeral-storage':'1Gi'}},
+                                        'volumeMounts':[{'recursiveReadOnly':'Enabled'}]}]}""");
         assertEquals(
-                "spec.volumes{v}.image (needs containerd 2.1)",
-                UnsupportedFields.blocking(pod, false).getLast());
+                List.of("spec.hostUsers: false"),
+                UnsupportedFields.blocking(pod, new RuntimeFeatures(true, true, true)));
+        var containerd16 =
+                RuntimeFeatures.of(
+                        Cri.VersionResponse.newBuilder()
+                                .setRuntimeName("containerd")
+                                .setRuntimeVersion("1.6.20~ds1")
+                                .build(),
+                        Cri.StatusResponse.getDefaultInstance());
+        assertEquals(
+                List.of(
+                        "spec.hostUsers: false",
+                        "spec.securityContext.supplementalGroupsPolicy (needs containerd 2.0)",
+                        "spec.volumes{v}.image (needs containerd 2.1)",
+                        "spec.containers{a}.volumeMounts.recursiveReadOnly (needs containerd 2.0)"),
+                UnsupportedFields.blocking(pod, containerd16));
         assertEquals(
                 List.of("spec.containers{a}.resources.limits.ephemeral-storage"),
                 UnsupportedFields.ignored(pod));
