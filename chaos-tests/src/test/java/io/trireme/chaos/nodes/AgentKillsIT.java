@@ -1,0 +1,87 @@
+package io.trireme.chaos.nodes;
+
+import static io.trireme.chaos.nodes.TestNamespace.await;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/**
+ * The agent is killed at random moments while pods start and end. {@code -Dnodes.kills} sets the
+ * number of rounds, and {@code -Dnodes.seed} repeats the moments of an earlier run.
+ */
+@Tag("chaos")
+@ExtendWith(SharedNodes.class)
+final class AgentKillsIT {
+    private static final String NODE = "node-2";
+    private static final int ROUNDS = Integer.getInteger("nodes.kills", 30);
+    private static final long SEED = Long.getLong("nodes.seed", new Random().nextLong());
+    private static final int PODS = 4;
+
+    /** About as long as a round's pods take to start, and the previous round's to end. */
+    private static final int DELAY_MILLIS_MAX = 2000;
+
+    /** Lists everything that a pod can leave behind on its node. */
+    private static final String INVENTORY =
+            """
+            ctr --namespace=k8s.io containers list --quiet
+            ctr --namespace=k8s.io snapshots list | grep Active
+            ip -o link show type veth | grep -v ': eth0@'
+            grep -E '/pods/|netns/|/io.containerd' /proc/self/mountinfo
+            find /sys/fs/cgroup -type d -name 'pod*'
+            find /var/lib /run -type f -name '10.244.*'
+            find /var/lib/trireme /var/log '(' -path '*/pods/*' -o -path '*/pod-files/*' ')' -prune -print
+            """;
+
+    @Test
+    void nothingStartsTwiceAndNothingLeaks(RealNodes nodes, TestNamespace namespace)
+            throws Exception {
+        System.out.println("-Dnodes.seed=" + SEED);
+        var random = new Random(SEED);
+        List<String> previous = List.of();
+
+        for (int round = 0; round < ROUNDS; round++) {
+            List<String> pods = names(round);
+            previous.forEach(pod -> namespace.client().pods().withName(pod).delete());
+            pods.forEach(
+                    pod -> namespace.run(pod, NODE, "echo started >>/out/$HOSTNAME; sleep 3600"));
+            await().pollDelay(Duration.ofMillis(random.nextInt(DELAY_MILLIS_MAX)))
+                    .until(() -> true);
+            nodes.cluster().kill(NODE + "-agent");
+            nodes.cluster().restart();
+
+            for (String pod : pods) {
+                namespace.awaitReady(pod);
+                await().until(() -> !namespace.lines(NODE, pod).isEmpty());
+            }
+            previous = pods;
+        }
+        for (String command : INVENTORY.lines().toList()) {
+            assertNotEquals(
+                    "",
+                    nodes.on(NODE).output("sh", "-c", command),
+                    "finds nothing of running pods: " + command);
+        }
+        namespace.client().pods().delete();
+
+        await().until(() -> namespace.client().pods().list().getItems().isEmpty());
+        await().untilAsserted(() -> assertEquals("", nodes.on(NODE).output("sh", "-c", INVENTORY)));
+        for (int round = 0; round < ROUNDS; round++) {
+            for (String pod : names(round)) {
+                assertEquals(List.of("started"), namespace.lines(NODE, pod), pod);
+            }
+        }
+    }
+
+    private static List<String> names(int round) {
+        return IntStream.range(0, PODS).mapToObj(i -> "pod-" + round + "-" + i).toList();
+    }
+}

@@ -1,0 +1,128 @@
+package io.trireme.chaos.nodes;
+
+import static io.trireme.chaos.nodes.TestNamespace.await;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.chaos.cluster.ClusterState;
+import io.trireme.chaos.cluster.RunningCluster;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+
+/** A client of the example application loses no request, whatever happens around it. */
+@ExtendWith(SharedNodes.class)
+final class ServiceContinuityIT {
+    private static final String NODE = "node-1";
+
+    /** Longer than the kubelet waits between two checks of the runtime. */
+    private static final Duration HANG = Duration.ofSeconds(12);
+
+    private final RealNodes nodes;
+    private final RunningCluster cluster;
+    private final TestNamespace namespace;
+
+    ServiceContinuityIT(RealNodes nodes, TestNamespace namespace) {
+        this.nodes = nodes;
+        this.cluster = nodes.cluster();
+        this.namespace = namespace;
+    }
+
+    @BeforeEach
+    void createExample() throws Exception {
+        namespace.createExample();
+    }
+
+    @Test
+    void rollingUpdateLosesNoRequest() throws Exception {
+        var load = SteadyLoad.start(namespace, NODE);
+        List<String> old = replicas();
+
+        namespace.kubectl("rollout", "restart", "deployment/web");
+        namespace.kubectl("rollout", "status", "deployment/web");
+        await().until(() -> Collections.disjoint(old, replicas()));
+
+        load.requireNoLoss();
+        assertTrue(replicas().contains(load.lastResponder()));
+    }
+
+    @Test
+    void killedRaftLeaderLosesNoRequest() throws Exception {
+        var load = SteadyLoad.start(namespace, NODE);
+        String leader =
+                cluster.awaitStatus(ClusterState::led, TestNamespace.LIMIT)
+                        .raftLeader()
+                        .orElseThrow();
+
+        cluster.kill(leader);
+        cluster.awaitStatus(ClusterState::led, TestNamespace.LIMIT);
+        // The remaining servers and all nodes still follow changes.
+        namespace.kubectl("scale", "deployment/web", "--replicas=4");
+        namespace.kubectl("rollout", "status", "deployment/web");
+        load.requireNoLoss();
+        cluster.restart();
+
+        load.requireNoLoss();
+    }
+
+    @Test
+    void killedAgentLosesNoRequestAndTouchesNoPod() throws Exception {
+        var load = SteadyLoad.start(namespace, NODE);
+        var before = nodes.containers(NODE, namespace.name());
+
+        cluster.kill(NODE + "-agent");
+        load.requireNoLoss();
+        cluster.restart();
+
+        requireUntouched(before, load);
+    }
+
+    @Test
+    void killedOrHangingContainerdLosesNoRequestAndTouchesNoPod() throws Exception {
+        var load = SteadyLoad.start(namespace, NODE);
+        var before = nodes.containers(NODE, namespace.name());
+        String containerd = NODE + "-containerd";
+
+        cluster.kill(containerd);
+        load.requireNoLoss();
+        cluster.restart();
+        cluster.pause(containerd);
+        try {
+            await().during(HANG).untilAsserted(load::requireNoLoss);
+        } finally {
+            cluster.resume(containerd);
+        }
+
+        requireUntouched(before, load);
+    }
+
+    /** A new pod comes first: it shows that the kubelet is at work again. */
+    private void requireUntouched(List<String> containers, SteadyLoad load) throws Exception {
+        try (var other = TestNamespace.create(nodes)) {
+            other.run("new", NODE, "sleep 3600");
+            other.awaitReady("new");
+        }
+        load.requireNoLoss();
+        assertFalse(containers.isEmpty());
+        assertEquals(containers, nodes.containers(NODE, namespace.name()));
+        for (Pod pod : namespace.client().pods().list().getItems()) {
+            var status = namespace.awaitReady(pod.getMetadata().getName()).getStatus();
+            assertEquals(0, status.getContainerStatuses().getFirst().getRestartCount());
+        }
+        assertEquals("alive", namespace.exec("load-" + NODE, "echo", "alive"));
+    }
+
+    private List<String> replicas() {
+        return namespace.client().pods().withLabel("app", "web").list().getItems().stream()
+                .map(pod -> pod.getMetadata().getName())
+                .toList();
+    }
+}
