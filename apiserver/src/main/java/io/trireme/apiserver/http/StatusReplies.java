@@ -90,7 +90,7 @@ public final class StatusReplies implements FailureReplies {
                 507,
                 "InsufficientStorage",
                 "the store has reached its quota (quota-backend-bytes): nothing can be created or"
-                        + " changed until objects are deleted or history is compacted; reads and"
+                        + " enlarged until objects are deleted or history is compacted; reads and"
                         + " deletes go on, and writes do by themselves when there is space again",
                 Optional.empty());
     }
