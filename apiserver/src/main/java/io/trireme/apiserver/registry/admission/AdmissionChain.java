@@ -91,7 +91,9 @@ public final class AdmissionChain {
     }
 
     private static boolean isReviewed(AdmissionRequest request) {
-        return request.reviewed() && !request.resource().group().equals(CONFIGURATION);
+        return request.reviewed()
+                && !request.resource().group().equals(CONFIGURATION)
+                && !LeaderLeases.isOwnWrite(request);
     }
 
     private static void run(List<Admission> policies, AdmissionRequest request)
