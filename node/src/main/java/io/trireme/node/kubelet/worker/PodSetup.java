@@ -94,9 +94,8 @@ final class PodSetup {
 
     /** Whether containers can mount the volumes. */
     boolean ensureVolumes(Pod pod) throws InterruptedException {
-        if (!volumesReady) {
-            refreshVolumes(pod);
-        }
+        // A container that crashes at once is never seen running, so nothing else refreshes them.
+        refreshVolumes(pod);
         return volumesReady;
     }
 

@@ -1,0 +1,146 @@
+package io.trireme.node.kubelet.worker;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.trireme.node.cri.ContainerRuntime;
+import io.trireme.node.cri.CriException;
+import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.KubeletConfig;
+import io.trireme.node.kubelet.cgroup.PodCgroups;
+import io.trireme.node.kubelet.config.ContainerConfigs;
+import io.trireme.node.kubelet.env.ContainerEnvironment;
+import io.trireme.node.kubelet.image.ImagePuller;
+import io.trireme.node.kubelet.pod.ContainerInstance;
+import io.trireme.node.kubelet.pod.PodAction;
+import io.trireme.node.kubelet.pod.PodContainer;
+import io.trireme.node.kubelet.pod.PodSituation;
+import io.trireme.node.kubelet.pod.RuntimePod;
+import io.trireme.node.kubelet.pod.SandboxInstance;
+import io.trireme.node.kubelet.reference.FakeNode;
+import io.trireme.node.kubelet.volume.VolumeManager;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+final class PodActionsTest {
+    @TempDir Path root;
+    private final FakeNode node = new FakeNode();
+    private final Tasks tasks = new Tasks();
+    private final Pod pod =
+            FakeNode.pod(
+                    "u",
+                    "`containers`:[{`name`:`app`,`image`:`app`}],`volumes`:[{`name`:`v`,`configMap`:{`name`:`c`}}]");
+    private final List<String> settingsAtStart = new ArrayList<>();
+    private PodStatusWriter statusWriter;
+    private PodActions actions;
+
+    @BeforeEach
+    void open() throws InterruptedException {
+        pod.setStatus(new PodStatus());
+        node.put(ConfigMap.class, "c", "`data`:{`setting`:`first`}");
+        var context = node.context;
+        var runtime =
+                (ContainerRuntime)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {ContainerRuntime.class},
+                                (_, method, _) -> respond(method.getName()));
+        statusWriter = new PodStatusWriter(context, context.informers().informer(Pod.class));
+        var parts =
+                new WorkerParts(
+                        new KubeletConfig(
+                                root,
+                                root,
+                                Optional.empty(),
+                                "cluster.local",
+                                Optional.empty(),
+                                Map.of(),
+                                List.of(),
+                                1,
+                                0),
+                        context,
+                        runtime,
+                        null,
+                        null,
+                        node.objects,
+                        new VolumeManager(
+                                root.resolve("pods"), context, node.objects, FakeNode.ALLOCATABLE),
+                        new ContainerEnvironment(context, node.objects, FakeNode.ALLOCATABLE),
+                        new ContainerConfigs(root, 1 << 30),
+                        new PodCgroups(root.resolve("cgroup"), 1000, () -> false),
+                        new PodFiles(root.resolve("files"), root.resolve("logs")),
+                        new ImagePuller(runtime, node.objects),
+                        null,
+                        statusWriter);
+        actions = new PodActions(parts, null, tasks, new Wakeup());
+        node.objects.track(pod);
+        await().until(
+                        () ->
+                                context.informers().unsynced().isEmpty()
+                                        && !node.changedPods.isEmpty());
+    }
+
+    @AfterEach
+    void close() {
+        tasks.close();
+        statusWriter.close();
+        node.close();
+    }
+
+    private Object respond(String call) throws IOException {
+        return switch (call) {
+            case "findImage" -> Optional.of(Cri.Image.getDefaultInstance());
+            case "createContainer" -> "id";
+            case "startContainer" -> settingsAtStart.add(setting());
+            default -> throw new CriException(CriException.Kind.OTHER, "Unknown", call + " failed");
+        };
+    }
+
+    private String setting() throws IOException {
+        return Files.readString(root.resolve("pods/u/volumes/kubernetes.io~configmap/v/setting"));
+    }
+
+    private void execute(List<ContainerInstance> instances, PodAction... plan)
+            throws IOException, InterruptedException {
+        var sandbox = new SandboxInstance("s", 0, true, List.of("10.244.0.5"));
+        var runtime = new RuntimePod(List.of(sandbox), instances);
+        actions.execute(
+                new PodSituation(pod, runtime, actions.progress(Map.of(), Optional.empty())),
+                List.of(plan));
+    }
+
+    private void start(int attempt) throws IOException, InterruptedException {
+        execute(List.of(), new PodAction.Start(PodContainer.of(pod).getFirst(), attempt, attempt));
+    }
+
+    @Test
+    void containerThatIsNeverSeenRunningRestartsWithTheCorrectedConfigMap() throws Exception {
+        start(0);
+        node.changedPods.clear();
+        node.put(ConfigMap.class, "c", "`data`:{`setting`:`corrected`}");
+        await().until(() -> !node.changedPods.isEmpty());
+
+        start(1);
+
+        assertEquals(List.of("first", "corrected"), settingsAtStart);
+    }
+}
