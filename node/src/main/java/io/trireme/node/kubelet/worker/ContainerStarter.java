@@ -106,6 +106,8 @@ final class ContainerStarter {
             return resume(situation, container, id);
         } catch (ContainerConfigException e) {
             fail(pod, container, new Problem("CreateContainerConfigError", e.getMessage()));
+        } catch (IOException e) {
+            fail(pod, container, new Problem("CreateContainerConfigError", e.toString()));
         } catch (CriException e) {
             rethrowIfUnavailable(e);
             fail(pod, container, new Problem("CreateContainerError", e.description()));

@@ -81,11 +81,7 @@ final class PodActions {
                 case PodAction.BackOff backOff -> backOff(situation.pod(), backOff);
                 case PodAction.Stop stop -> stopper.stop(situation, stop);
                 case PodAction.Resize resize -> resize(situation.pod(), resize);
-                case PodAction.StopSandbox(var id) -> {
-                    parts.runtime().stopSandbox(id);
-                    stoppedSandboxes.add(id);
-                    worker.signal();
-                }
+                case PodAction.StopSandbox(var id) -> stopSandbox(situation.pod(), id);
                 case PodAction.RemoveSandbox(var id) -> parts.runtime().removeSandbox(id);
                 case PodAction.Remove(var instance) -> {
                     parts.files().removeInstance(situation.pod(), instance);
@@ -94,15 +90,27 @@ final class PodActions {
                 }
             }
         }
+        // Before the cgroup: a limit that the kernel rejects must not let tokens expire.
+        if (!situation.runtime().alive().isEmpty()) {
+            setup.refreshVolumes(situation.pod());
+        }
         if (situation.terminating()) {
             starter.cancelPulls();
         } else if (situation.findSandbox().isPresent()
                 && plan.stream().noneMatch(PodAction.Resize.class::isInstance)) {
             parts.cgroups().apply(situation.pod(), ResourceLimits.ofPod(situation.pod()));
         }
-        if (!situation.runtime().alive().isEmpty()) {
-            setup.refreshVolumes(situation.pod());
+    }
+
+    private void stopSandbox(Pod pod, String id) throws InterruptedException {
+        try {
+            parts.runtime().stopSandbox(id);
+        } catch (CriException e) {
+            parts.events().warning(pod, "FailedKillPod", "error killing pod: " + e.getMessage());
+            throw e;
         }
+        stoppedSandboxes.add(id);
+        worker.signal();
     }
 
     private void backOff(Pod pod, PodAction.BackOff action) {

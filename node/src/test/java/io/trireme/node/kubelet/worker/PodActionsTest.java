@@ -143,4 +143,40 @@ final class PodActionsTest {
 
         assertEquals(List.of("first", "corrected"), settingsAtStart);
     }
+
+    @Test
+    void volumesAreRefreshedWhileTheCgroupCannotBeWritten() throws Exception {
+        Files.createFile(root.resolve("cgroup"));
+        var running =
+                Cri.ContainerStatus.newBuilder()
+                        .setState(Cri.ContainerState.CONTAINER_RUNNING)
+                        .build();
+
+        assertThrows(
+                IOException.class,
+                () -> execute(List.of(new ContainerInstance(running, "s", Duration.ZERO))));
+
+        assertEquals("first", setting());
+    }
+
+    @Test
+    void fileThatCannotBeWrittenIsTheContainersWaitingReason() throws Exception {
+        Files.createFile(root.resolve("logs"));
+
+        start(0);
+
+        var problem = actions.progress(Map.of(), Optional.empty()).waiting().get("app");
+        assertEquals("CreateContainerConfigError", problem.reason());
+        assertEquals("Warning Failed: Error: " + problem.message(), node.events.getLast());
+    }
+
+    @Test
+    void sandboxThatCannotBeStoppedGivesAnEvent() {
+        assertThrows(CriException.class, () -> execute(List.of(), new PodAction.StopSandbox("s")));
+
+        assertEquals(
+                List.of(
+                        "Warning FailedKillPod: error killing pod: rpc error: code = Unknown desc = stopSandbox failed"),
+                node.events);
+    }
 }
