@@ -12,6 +12,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -51,12 +52,19 @@ final class PodFiles {
     Path writeHosts(Pod pod, String text) throws IOException {
         createDirectories(pod);
         Path file = directory(pod).resolve("etc-hosts");
-        if (!Files.exists(file)
-                || Files.size(file) != text.getBytes(UTF_8).length
-                || !readIfExists(file).equals(text)) {
+        if (!holds(file, text.getBytes(UTF_8))) {
             chmod(Files.writeString(file, text), "rw-r--r--");
         }
         return file;
+    }
+
+    /** A container can enlarge the file at any moment, so the read has a limit. */
+    private static boolean holds(Path file, byte[] content) throws IOException {
+        try (var input = Files.newInputStream(file)) {
+            return Arrays.equals(content, input.readNBytes(content.length + 1));
+        } catch (NoSuchFileException _) {
+            return false;
+        }
     }
 
     /** Creates the container's log directory, and returns its empty termination log. */

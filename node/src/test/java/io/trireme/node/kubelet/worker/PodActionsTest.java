@@ -179,4 +179,16 @@ final class PodActionsTest {
                         "Warning FailedKillPod: error killing pod: rpc error: code = Unknown desc = stopSandbox failed"),
                 node.events);
     }
+
+    @Test
+    void hostsFileThatAContainerEnlargedIsWrittenAgain() throws Exception {
+        start(0);
+        Path hosts = root.resolve("files/u/etc-hosts");
+        String written = Files.readString(hosts);
+        Files.writeString(hosts, written + "more");
+
+        start(1);
+
+        assertEquals(written, Files.readString(hosts));
+    }
 }
