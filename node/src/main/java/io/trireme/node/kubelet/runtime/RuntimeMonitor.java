@@ -101,14 +101,17 @@ public final class RuntimeMonitor implements AutoCloseable {
 
     private void poll(Consumer<String> podChanged) throws InterruptedException {
         try {
+            RuntimeHealth current = health;
             if (!infoIsCurrent || nextStatus.passed() || !health.problems().isEmpty()) {
                 RuntimeInfo info = infoIsCurrent ? health.info().orElseThrow() : readInfo();
-                health = RuntimeHealth.of(info, runtime.status().getStatus());
+                current = RuntimeHealth.of(info, runtime.status().getStatus());
                 infoIsCurrent = true;
                 nextStatus = Deadline.in(STATUS_PERIOD);
             }
             var before = states;
             states = list();
+            // Only now: a runtime that reports its status but cannot list is not healthy.
+            health = current;
             Stream.concat(before.keySet().stream(), states.keySet().stream())
                     .distinct()
                     .filter(uid -> !Objects.equals(before.get(uid), states.get(uid)))
