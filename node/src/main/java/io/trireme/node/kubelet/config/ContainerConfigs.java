@@ -60,8 +60,11 @@ public final class ContainerConfigs {
                                 Cri.ImageSpec.newBuilder()
                                         .setImage(resolved.image().getId())
                                         .setUserSpecifiedImage(spec.getImage()))
-                        .addAllCommand(expand(spec.getCommand(), resolved.environment()))
-                        .addAllArgs(expand(spec.getArgs(), resolved.environment()))
+                        .addAllCommand(
+                                VariableExpansion.expandAll(
+                                        spec.getCommand(), resolved.environment()))
+                        .addAllArgs(
+                                VariableExpansion.expandAll(spec.getArgs(), resolved.environment()))
                         .setWorkingDir(requireNonNullElse(spec.getWorkingDir(), ""))
                         .addAllMounts(resolved.mounts())
                         .putAllLabels(RuntimeLabels.of(pod))
@@ -115,10 +118,6 @@ public final class ContainerConfigs {
                         1000 - share, 1000 + OOM_SCORE_GUARANTEED, OOM_SCORE_BEST_EFFORT - 1);
             }
         };
-    }
-
-    private static List<String> expand(List<String> words, Map<String, String> environment) {
-        return words.stream().map(word -> VariableExpansion.expand(word, environment)).toList();
     }
 
     private static Map<String, String> annotations(Pod pod, PodAction.Start start) {

@@ -52,7 +52,8 @@ public final class ContainerEnvironment {
      */
     public Map<String, String> resolve(Pod pod, Container container) throws InterruptedException {
         String namespace = pod.getMetadata().getNamespace();
-        Map<String, String> variables = serviceVariables(pod);
+        var variables = new Variables();
+        serviceVariables(pod).forEach(variables::put);
         try {
             for (EnvFromSource source : container.getEnvFrom()) {
                 String prefix = requireNonNullElse(source.getPrefix(), "");
@@ -64,13 +65,25 @@ public final class ContainerEnvironment {
                 Optional<String> value =
                         text.isEmpty() && variable.getValueFrom() != null
                                 ? valueFrom(pod, container, variable)
-                                : Optional.of(VariableExpansion.expand(text, variables));
+                                : Optional.of(VariableExpansion.expand(text, variables.byName));
                 value.ifPresent(found -> variables.put(variable.getName(), found));
             }
         } catch (ApiClientException | ApiUnreachableException e) {
             throw new ContainerConfigException(e.getMessage(), e);
         }
-        return variables;
+        return variables.byName;
+    }
+
+    /** An environment that fails as soon as it is too large for a process. */
+    private static final class Variables {
+        final Map<String, String> byName = new LinkedHashMap<>();
+        private long characters;
+
+        void put(String name, String value) {
+            String replaced = byName.put(name, value);
+            characters += value.length() + (replaced == null ? name.length() : -replaced.length());
+            VariableExpansion.requireFits(characters);
+        }
     }
 
     private Map<String, String> serviceVariables(Pod pod) throws InterruptedException {

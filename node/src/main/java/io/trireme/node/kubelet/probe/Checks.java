@@ -12,6 +12,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
+import io.trireme.node.kubelet.env.ContainerConfigException;
 import io.trireme.node.kubelet.env.VariableExpansion;
 import io.trireme.node.kubelet.pod.PodPlan;
 import io.trireme.node.kubelet.probe.v1.GrpcHealth;
@@ -63,7 +64,7 @@ public final class Checks {
             return grpc(probe.getGrpc(), target, timeout);
         } catch (IOException e) {
             return CheckResult.failure(e.getMessage());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | ContainerConfigException e) {
             return new CheckResult(CheckResult.Outcome.UNKNOWN, e.getMessage());
         }
     }
@@ -123,7 +124,7 @@ public final class Checks {
                         env ->
                                 variables.put(
                                         env.getName(), requireNonNullElse(env.getValue(), "")));
-        return command.stream().map(word -> VariableExpansion.expand(word, variables)).toList();
+        return VariableExpansion.expandAll(command, variables);
     }
 
     private static CheckResult connect(String host, int port, Duration timeout)

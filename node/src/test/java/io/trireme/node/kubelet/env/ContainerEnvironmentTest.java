@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -169,6 +170,20 @@ final class ContainerEnvironmentTest {
 
         assertEquals(
                 message,
+                assertThrows(ContainerConfigException.class, () -> resolve(pod)).getMessage());
+    }
+
+    @Test
+    void variablesThatAreTooLargeTogetherAreRejected() {
+        Pod pod = FakeNode.pod("u", "`containers`:[{`env`:[{`name`:`V0`,`value`:`x`}]}]");
+        var env = pod.getSpec().getContainers().getFirst().getEnv();
+        // Each doubles the one before: the last has 4 MiB, and all have 8 MiB.
+        for (int i = 1; i <= 22; i++) {
+            env.add(new EnvVar("V" + i, ("$(V" + (i - 1) + ")").repeat(2), null));
+        }
+
+        assertEquals(
+                "the container's arguments or environment exceed Linux's limit of 6 MiB",
                 assertThrows(ContainerConfigException.class, () -> resolve(pod)).getMessage());
     }
 }
