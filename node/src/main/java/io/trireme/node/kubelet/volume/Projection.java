@@ -39,6 +39,11 @@ import java.util.TreeMap;
 final class Projection {
     private static final int MODE_DEFAULT = 0644;
 
+    /**
+     * A refresh holds all files in memory, and a pod can name one large key any number of times.
+     */
+    private static final int BYTES_MAX = 32 << 20;
+
     /** The places that contents come from. */
     record Sources(
             ReferencedObjects objects, DownwardApi downwardApi, ServiceAccountTokens tokens) {}
@@ -49,6 +54,7 @@ final class Projection {
     private final Instant now;
     private final Map<String, ProjectedFile> files = new TreeMap<>();
     private final Set<String> problems = new LinkedHashSet<>();
+    private long bytes;
     private boolean complete = true;
     private Optional<Instant> refreshAt = Optional.empty();
 
@@ -249,6 +255,10 @@ final class Projection {
     }
 
     private void put(String path, byte[] content, int mode) {
+        bytes += content.length;
+        if (bytes > BYTES_MAX) {
+            throw new VolumeException("the volume's files exceed the limit of 32 MiB");
+        }
         files.put(
                 ProjectedFile.canonicalPath(path),
                 new ProjectedFile(content, mode & 0777, Descriptor.UNCHANGED));

@@ -29,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The behaviour that needs no mount; {@link MountScenarios} has the rest. */
 final class VolumeManagerTest {
@@ -267,5 +269,20 @@ final class VolumeManagerTest {
         assertEquals(Set.of(), volumes.podsOnDisk());
         assertTrue(Files.exists(kept));
         assertThrows(VolumeException.class, () -> volumes.tearDown("../host"));
+    }
+
+    @Test
+    void filesThatAreTooLargeTogetherFailTheMount() throws Exception {
+        node.put(ConfigMap.class, "c", "`data`:{`k`:`" + "x".repeat(1 << 19) + "`}");
+        String items =
+                IntStream.range(0, 65)
+                        .mapToObj(i -> "{`key`:`k`,`path`:`" + i + "`}")
+                        .collect(Collectors.joining(","));
+        Pod pod = FakeNode.pod("u", CONFIG.formatted(",`items`:[" + items + "]"));
+
+        assertEquals(
+                "MountVolume.SetUp failed for volume \"v\" : the volume's files exceed the limit of 32 MiB",
+                assertThrows(VolumeException.class, () -> volumes.setUp(pod)).getMessage());
+        assertEquals(List.of(), names(config));
     }
 }
