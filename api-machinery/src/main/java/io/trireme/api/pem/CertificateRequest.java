@@ -71,6 +71,7 @@ public final class CertificateRequest {
                     "2b6570",
                     "Ed25519");
 
+    private final byte[] der;
     private final byte[] signed;
     private final byte[] key;
     private final String keyAlgorithm;
@@ -83,6 +84,7 @@ public final class CertificateRequest {
     private record Attribute(String id, String value) {}
 
     private CertificateRequest(DerReader.Element request) {
+        der = request.whole();
         var parts = request.inside();
         var info = parts.next(DerReader.SEQUENCE);
         signed = info.whole();
@@ -175,6 +177,11 @@ public final class CertificateRequest {
             all.add(names.next());
         }
         return all;
+    }
+
+    /** The bytes that were parsed. A signer must use these: PEM readers may pick other blocks. */
+    public byte[] der() {
+        return der.clone();
     }
 
     /** The organizations of the subject: the groups that its certificate would bring. */

@@ -1,5 +1,6 @@
 package io.trireme.deploy.pki;
 
+import io.trireme.api.pem.CertificateRequest;
 import io.trireme.controllers.certificates.CertificateSigner;
 import io.trireme.controllers.certificates.CertificateTerms;
 import io.trireme.deploy.config.ConfigException;
@@ -17,13 +18,10 @@ import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.pkcs.PKCS10CertificationRequest;
-import org.bouncycastle.util.io.pem.PemReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -115,7 +113,7 @@ public final class RequestSigner implements CertificateSigner {
     @Override
     public String sign(byte[] request, CertificateTerms terms) {
         try {
-            var asked = parse(request);
+            var asked = new PKCS10CertificationRequest(CertificateRequest.parse(request).der());
             var issuer = authority.certificate();
             var builder =
                     new X509v3CertificateBuilder(
@@ -146,13 +144,6 @@ public final class RequestSigner implements CertificateSigner {
             return PemFiles.certificate(authority.signed(builder));
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalArgumentException("no request for a certificate", e);
-        }
-    }
-
-    private static PKCS10CertificationRequest parse(byte[] pem) throws IOException {
-        var text = new StringReader(new String(pem, StandardCharsets.US_ASCII));
-        try (var reader = new PemReader(text)) {
-            return new PKCS10CertificationRequest(reader.readPemObject().getContent());
         }
     }
 

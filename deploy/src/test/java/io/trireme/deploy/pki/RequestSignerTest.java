@@ -8,10 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.trireme.api.pem.CertificateRequest;
 import io.trireme.api.pem.Pem;
 import io.trireme.controllers.certificates.CertificateTerms;
 import io.trireme.deploy.config.ConfigException;
 
+import org.bouncycastle.asn1.ASN1EncodableVector;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.DLSequence;
+import org.bouncycastle.asn1.DLSet;
+import org.bouncycastle.asn1.x500.AttributeTypeAndValue;
+import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +31,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 
@@ -111,6 +120,45 @@ final class RequestSignerTest {
 
         assertEquals("CN=alice, O=dev", issued.getSubjectX500Principal() + "");
         assertEquals(2, issued.getSubjectAlternativeNames().size());
+    }
+
+    /** PEM readers disagree on whether the first block is one. Approval skips it. */
+    @Test
+    void signsTheBlockThatApprovalReads() throws Exception {
+        String request = CRAFTED.replaceFirst("\n", "\nComment: no blank line follows\n") + SERVING;
+        assertEquals(
+                "system:node:n1",
+                CertificateRequest.parse(request.getBytes(US_ASCII)).commonName());
+
+        var issued = sign(request, "client auth");
+
+        assertEquals("CN=system:node:n1, O=system:nodes", issued.getSubjectX500Principal() + "");
+    }
+
+    /** Sorting the set, as DER requires, would make the other common name the last. */
+    @Test
+    void signsTheCommonNameThatApprovalReadsFromAnUnsortedSet() throws Exception {
+        var names = new ASN1EncodableVector();
+        for (String name : List.of("system:kube-controller-manager", "system:node:n1")) {
+            names.add(new AttributeTypeAndValue(BCStyle.CN, new DERUTF8String(name)));
+        }
+        var parts =
+                ASN1Sequence.getInstance(CertificateRequest.parse(SERVING.getBytes(US_ASCII)).der())
+                        .toArray();
+        var info = ASN1Sequence.getInstance(parts[0]).toArray();
+        info[1] = new DLSequence(new DLSet(names));
+        parts[0] = new DLSequence(info);
+        String request =
+                "-----BEGIN CERTIFICATE REQUEST-----\n%s\n-----END CERTIFICATE REQUEST-----\n"
+                        .formatted(
+                                Base64.getEncoder()
+                                        .encodeToString(new DLSequence(parts).getEncoded()));
+        assertEquals(
+                "system:node:n1",
+                CertificateRequest.parse(request.getBytes(US_ASCII)).commonName());
+
+        assertEquals(
+                "CN=system:node:n1", sign(request, "client auth").getSubjectX500Principal() + "");
     }
 
     @Test
