@@ -172,12 +172,13 @@ public final class ClusterDns implements AutoCloseable {
         boolean sameFamily = IpFamily.of(nodeAddress) == IpFamily.of(config.address());
         List<InetAddress> answering = sameFamily ? peers.findAnswering() : List.of();
         // If no node answers now, the last ones that did are still the best guess.
-        if (appliedPeers.isEmpty()
-                || (!answering.isEmpty() && !answering.equals(appliedPeers.get()))) {
-            new Nftables(commands)
-                    .apply(FailoverRules.script(config.address(), nodeAddress, answering));
-            appliedPeers = Optional.of(answering);
-            log.atInfo().addKeyValue("nodes", text(answering)).log("DNS failover nodes set");
+        List<InetAddress> wanted = answering.isEmpty() ? appliedPeers.orElse(answering) : answering;
+        var nftables = new Nftables(commands);
+        if (!appliedPeers.equals(Optional.of(wanted))
+                || !FailoverRules.isLoaded(nftables, config.address())) {
+            nftables.apply(FailoverRules.script(config.address(), nodeAddress, wanted));
+            appliedPeers = Optional.of(wanted);
+            log.atInfo().addKeyValue("nodes", text(wanted)).log("DNS failover nodes set");
         }
     }
 

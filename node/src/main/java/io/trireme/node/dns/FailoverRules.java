@@ -2,6 +2,7 @@ package io.trireme.node.dns;
 
 import io.netty.util.NetUtil;
 import io.trireme.node.linux.IpFamily;
+import io.trireme.node.linux.Nftables;
 
 import java.net.InetAddress;
 import java.util.List;
@@ -82,6 +83,11 @@ final class FailoverRules {
                 .replace("$dns", text(dns))
                 .replace("$type", family.nftAddressType())
                 .replace("$ip", family.nftHeader());
+    }
+
+    /** False after another program, such as a firewall that reloads, has flushed the table. */
+    static boolean isLoaded(Nftables nftables, InetAddress dns) throws InterruptedException {
+        return nftables.isSetInUse(IpFamily.of(dns).nftHeader() + " trireme-dns", "unbound");
     }
 
     /** Unlike {@code getHostAddress}, this never appends a zone. */

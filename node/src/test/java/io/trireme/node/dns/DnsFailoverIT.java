@@ -51,6 +51,15 @@ final class DnsFailoverIT {
         assertEquals(address, dig(from, "@10.96.0.10 -b 0.0.0.0#5300"));
     }
 
+    private static void awaitFailoverRules(NetworkNamespace node) {
+        await().atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(300))
+                .until(
+                        () ->
+                                node.run("nft", "list", "ruleset")
+                                        .contains("mod 1 map { 0 : 192.0.2.2 }"));
+    }
+
     @Test
     void anotherNodeAnswersFromTheKillUntilTheRestartedAgentHasSynced() throws Exception {
         try (var node = NetworkNamespace.open();
@@ -66,12 +75,9 @@ final class DnsFailoverIT {
             Process agent = start(node, 1);
             letSync(start(peer, 2));
             letSync(agent);
-            await().atMost(LIMIT)
-                    .pollInterval(Duration.ofMillis(300))
-                    .until(
-                            () ->
-                                    node.run("nft", "list", "ruleset")
-                                            .contains("mod 1 map { 0 : 192.0.2.2 }"));
+            awaitFailoverRules(node);
+            node.run("nft", "flush", "ruleset"); // as a firewall does when it reloads
+            awaitFailoverRules(node);
             assertAnswers("10.96.1.1", pod);
             assertAnswers("10.96.1.1", node);
             assertEquals("10.96.1.2", dig(node, "@192.0.2.2 -p 10053"));
@@ -106,6 +112,9 @@ final class DnsFailoverIT {
                                     peers));
 
             assertTrue(node.run("nft", "list", "table", "ip6", "trireme-dns").contains("fd01::3"));
+            assertTrue(
+                    FailoverRules.isLoaded(
+                            new Nftables(node.commands()), InetAddress.ofLiteral("fd00::a")));
         }
     }
 }
