@@ -46,4 +46,17 @@ final class AgentCommandTest {
                         Stream.concat(common, Stream.of(options.split(" ")))
                                 .toArray(String[]::new));
     }
+
+    @ParameterizedTest
+    @CsvSource({"0s", "00h", "1d"})
+    void tokenLifetimeMustBePositiveOrAPlainZero(String ttl) {
+        new CommandRun()
+                .assertSaid(
+                        2,
+                        "must be like 90s, 30m or 24h, or 0",
+                        "token",
+                        "create",
+                        "--dir=" + data,
+                        "--ttl=" + ttl);
+    }
 }

@@ -96,7 +96,7 @@ public final class TokenCommand {
         }
 
         private Optional<Duration> lifetime() {
-            if (!ttl.matches("0|[0-9]{1,6}[smh]")) {
+            if (!ttl.matches("0|[1-9][0-9]{0,5}[smh]")) {
                 throw new ParameterException(
                         spec.commandLine(),
                         "--ttl is \"" + ttl + "\", but must be like 90s, 30m or 24h, or 0");
