@@ -105,9 +105,7 @@ final class LoopbackStream implements ApiStream {
             if (closed) {
                 return Optional.empty();
             }
-            // A close from another thread is noticed within a second even if nothing comes.
-            switch (pieces.poll(1, TimeUnit.SECONDS)) {
-                case null -> {}
+            switch (pieces.take()) {
                 case Piece.Bytes(var content) -> lines.add(content);
                 case Piece.End(var failure) -> {
                     ended = true;
@@ -134,6 +132,8 @@ final class LoopbackStream implements ApiStream {
         }
         // A writer that waits for room finds some, then finds the stream closed.
         pieces.clear();
+        // Wakes a waiting reader. If the writer has filled the queue again, that wakes it too.
+        var _ = pieces.offer(new Piece.Bytes(new byte[0]));
         actions.forEach(action -> Thread.ofVirtual().name("loopback-close").start(action));
     }
 

@@ -32,8 +32,8 @@ public final class Watching {
     private static final Duration BOOKMARK_INTERVAL = Duration.ofMinutes(1);
     private static final Duration BOOKMARK_BEFORE_END = Duration.ofSeconds(2);
 
-    /** How often a silent watch looks whether its client is still there. */
-    private static final Duration POLL_LIMIT = Duration.ofSeconds(1);
+    /** How often a silent watch wakes. A client that leaves interrupts it, so this can be rare. */
+    private static final Duration POLL_LIMIT = Duration.ofSeconds(15);
 
     private final CacheFeed feed;
     private final Listing listing;
