@@ -96,17 +96,15 @@ final class UpAndDownIT {
         assertTrue(logs.contains("node-1-agent.log") && logs.contains("msg="), logs);
 
         try (var outside = PeerServer.start(host, OUTSIDE)) {
-            Result isolated = kubectl("exec", "tool", "--", "wget", "-qO-", outside.url());
-            assertTrue(isolated.err().contains("Network is unreachable"), isolated::describe);
-            trireme("up", "--uplink", "--wait=300").requireSuccess();
-            assertEquals(
-                    OUTSIDE + "\n",
-                    kubectl("exec", "tool", "--", "wget", "-qO-", outside.url())
-                            .requireSuccess()
-                            .out());
+            String[] call = {"exec", "tool", "--", "wget", "-qO-", outside.url()};
+            requireUnreachable(kubectl(call));
+            trireme("up", "--uplink").requireSuccess();
+            assertEquals(OUTSIDE + "\n", kubectl(call).requireSuccess().out());
+            assertEquals(networkBefore, host.output("sh", "-c", NETWORK_STATE));
+            trireme("up", "--no-uplink").requireSuccess();
+            requireUnreachable(kubectl(call));
         }
 
-        assertEquals(networkBefore, host.output("sh", "-c", NETWORK_STATE));
         requireDownLeavesNothing();
     }
 
@@ -119,6 +117,10 @@ final class UpAndDownIT {
         }
 
         requireDownLeavesNothing();
+    }
+
+    private static void requireUnreachable(Result call) {
+        assertTrue(call.err().contains("Network is unreachable"), call::describe);
     }
 
     /** Namespaces and their mounts end with their last process, as none is mounted anywhere. */

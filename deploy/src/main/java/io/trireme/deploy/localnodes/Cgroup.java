@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * One cgroup: a directory in each cgroup v1 hierarchy, or one directory in the unified hierarchy.
@@ -81,8 +80,16 @@ record Cgroup(List<Path> directories) {
         for (Path directory : directories) {
             Path available = directory.resolve("cgroup.controllers");
             if (Files.exists(available)) {
+                List<String> controllers = List.of(Files.readString(available).strip().split(" "));
+                if (!controllers.containsAll(List.of("cpu", "memory"))) {
+                    throw new IOException(
+                            "pods need the cgroup controllers cpu and memory, but "
+                                    + available
+                                    + " lists "
+                                    + controllers);
+                }
                 String enable =
-                        Stream.of(Files.readString(available).strip().split(" "))
+                        controllers.stream()
                                 .filter(CONTROLLERS::contains)
                                 .map(controller -> "+" + controller)
                                 .collect(Collectors.joining(" "));

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -97,8 +98,9 @@ final class Namespaces {
     }
 
     void runInNetwork(String input, String... command) throws InterruptedException {
-        command[0] = Prerequisites.program(command[0]).toString();
-        new Commands(enterNetwork()).run(List.of(command), input, COMMAND_LIMIT);
+        var words = new ArrayList<>(List.of(command));
+        words.set(0, Prerequisites.program(command[0]).toString());
+        new Commands(enterNetwork()).run(words, input, COMMAND_LIMIT);
     }
 
     private Path proc(String name) {

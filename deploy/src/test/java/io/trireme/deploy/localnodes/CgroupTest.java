@@ -1,6 +1,8 @@
 package io.trireme.deploy.localnodes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,5 +52,15 @@ final class CgroupTest {
         assertEquals(
                 "+cpuset +cpu +io +memory +pids",
                 Files.readString(mount.resolve("cgroup.subtree_control")));
+    }
+
+    @Test
+    void version2WithoutTheMemoryControllerIsRejected() throws IOException {
+        Files.writeString(mount.resolve("cgroup.controllers"), "cpu pids\n");
+
+        var error =
+                assertThrows(IOException.class, new Cgroup(List.of(mount))::delegateControllers);
+
+        assertTrue(error.getMessage().endsWith("lists [cpu, pids]"), error::getMessage);
     }
 }
