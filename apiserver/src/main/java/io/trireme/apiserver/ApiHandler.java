@@ -8,4 +8,9 @@ public interface ApiHandler {
      * @throws io.trireme.store.StoreException the store failed
      */
     ApiReply handle(ApiRequest request, RequestInfo info, User user) throws InterruptedException;
+
+    /** The cached number of objects in the collection that a request names; 0 if unknown. */
+    default int objectCount(RequestInfo info) {
+        return 0;
+    }
 }

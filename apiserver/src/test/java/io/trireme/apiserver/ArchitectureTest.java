@@ -114,6 +114,21 @@ final class ArchitectureTest {
                             "io.trireme.store..");
 
     @ArchTest
+    static final ArchRule FLOW_CONTROL_KNOWS_ONLY_SHARED_TYPES =
+            noClasses()
+                    .that()
+                    .resideInAPackage(ROOT + ".flowcontrol")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(
+                            ROOT + ".http",
+                            ROOT + ".chain",
+                            ROOT + ".routes",
+                            ROOT + ".server",
+                            ROOT + ".registry..",
+                            "io.trireme.store..");
+
+    @ArchTest
     static final ArchRule TOKENS_KNOW_ONLY_SHARED_TYPES =
             noClasses()
                     .that()

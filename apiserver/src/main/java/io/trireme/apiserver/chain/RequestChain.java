@@ -4,8 +4,11 @@ import io.trireme.api.GroupResource;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
+import io.trireme.apiserver.flowcontrol.FlowControl;
+import io.trireme.apiserver.flowcontrol.Permit;
 import io.trireme.apiserver.http.StatusReplies;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.rbac.Attributes;
@@ -17,11 +20,12 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
- * The path of a request: info → authentication → impersonation → limits → authorization → handler.
- * Failures of every step become replies here, by {@link StatusReplies}.
+ * The path of a request: info → authentication → impersonation → flow control → authorization →
+ * handler. Failures of every step become replies here, by {@link StatusReplies}.
  */
 public final class RequestChain implements RequestHandler, AutoCloseable {
     private static final String AUDIT_ID = "Audit-Id";
@@ -29,7 +33,8 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
 
     private final Authentication authentication;
     private final Impersonation impersonation;
-    private final InflightLimit inflight;
+    private final FlowControl flowControl;
+    private final ConcurrencyLimit concurrency;
     private final Authorization authorization;
     private final ApiHandler handler;
     private final Predicate<GroupResource> known;
@@ -64,7 +69,13 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         this.authentication =
                 new Authentication(parts.certificates(), parts.tokens(), parts.clock());
         this.impersonation = new Impersonation(parts.authorizer());
-        this.inflight = new InflightLimit(parts.limits(), parts.metrics());
+        this.flowControl =
+                new FlowControl(
+                        parts.limits().seats(),
+                        parts.limits().queueWaitMax(),
+                        parts.handler()::objectCount,
+                        parts.metrics());
+        this.concurrency = new ConcurrencyLimit(parts.limits(), parts.metrics());
         this.authorization = new Authorization(parts.authorizer());
         this.handler = parts.handler();
         this.known = parts.known();
@@ -73,6 +84,11 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         this.metrics = new RequestMetrics(parts.metrics());
         this.failures = parts.failures();
         this.random = parts.random();
+    }
+
+    /** Applies the default configuration until it is given another. */
+    public FlowControl flowControl() {
+        return flowControl;
     }
 
     /** From the wire: whoever it is has to show it. */
@@ -107,13 +123,14 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         try {
             info = RequestInfo.of(request);
         } catch (RuntimeException e) {
-            target.send(withId(failures.of(e, named(request, id)), id));
+            target.send(withId(failures.of(e, named(request, id)), id, UnaryOperator.identity()));
             return;
         }
         boolean served = info.resourceRequest() && known.test(info.groupResource());
         int code = 0;
-        try (var permit = new Held()) {
-            var reply = withId(answer(named(request, id), info, identity, permit), id);
+        try (var held = new Held()) {
+            var answer = answer(named(request, id), info, identity, held);
+            var reply = withId(answer, id, held.flowHeaders);
             code = reply.status();
             if (info.longRunning() && !(reply instanceof ApiReply.Full)) {
                 metrics.watching(request, info, served, 1);
@@ -135,9 +152,10 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         return RequestInfo.isStream(target) || passedOn.test(target);
     }
 
-    /** The permit of a request, once it has one. */
+    /** The permit and the flow control headers of a request, once it has them. */
     private static final class Held implements AutoCloseable {
-        private InflightLimit.Permit permit = () -> {};
+        private Permit permit = Permit.NONE;
+        private UnaryOperator<HttpHeaders> flowHeaders = UnaryOperator.identity();
 
         @Override
         public void close() {
@@ -149,9 +167,13 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         try (var _ = endless(info) ? deadlines.none() : deadlines.guard()) {
             var caller = identity.of(request);
             var user = impersonation.resolve(request, info, caller);
-            held.permit = inflight.enter(info, caller);
-            authorization.check(Attributes.of(info, user));
-            return handler.handle(BearerProtocol.takenFrom(request), info, user);
+            var route = flowControl.classify(info, user);
+            held.flowHeaders = route::addTo;
+            held.permit = concurrency.enter(route, request, info, user);
+            try (var _ = concurrency.enterSetup(route, request, info, user)) {
+                authorization.check(Attributes.of(info, user));
+                return handler.handle(BearerProtocol.takenFrom(request), info, user);
+            }
         } catch (RuntimeException | InterruptedException e) {
             return failures.of(e, request);
         }
@@ -168,10 +190,11 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     }
 
     /** Every reply names its request, as in Kubernetes' audit. */
-    private static ApiReply withId(ApiReply reply, String id) {
-        boolean cached = reply.headers().has(CACHE_CONTROL);
+    private static ApiReply withId(
+            ApiReply reply, String id, UnaryOperator<HttpHeaders> flowHeaders) {
+        var own = flowHeaders.apply(reply.headers());
         var headers =
-                (cached ? reply.headers() : reply.headers().led(CACHE_CONTROL, "no-cache, private"))
+                (own.has(CACHE_CONTROL) ? own : own.led(CACHE_CONTROL, "no-cache, private"))
                         .led(AUDIT_ID, id);
         return switch (reply) {
             case ApiReply.Full full -> new ApiReply.Full(full.status(), headers, full.body());

@@ -3,19 +3,15 @@ package io.trireme.apiserver.chain;
 import java.time.Duration;
 
 /**
- * How much is served at once. What is above gets 429 with Retry-After. Users in system:masters are
- * not counted, since they must get through to repair an overloaded server; {@link Heartbeats} find
- * a place of their own, since a cluster whose leaders and nodes seem dead is worse than a slow one.
+ * The concurrency limits of a server. The first three numbers are added up to the seats that API
+ * Priority and Fairness divides among the priority levels; none is a limit by itself.
  *
- * @param readOnlyMax get and list at a time
- * @param mutatingMax other requests at a time
- * @param heartbeatsMax heartbeats at a time that found no other place
- * @param watchesMax watches at a time
+ * @param watchesMax concurrent watches and streams
  * @param requestMax how long a request other than a watch may take until its reply begins
  */
 public record RequestLimits(
         int readOnlyMax, int mutatingMax, int heartbeatsMax, int watchesMax, Duration requestMax) {
-    /** Kubernetes' own limits, and a number for heartbeats, which it takes out of these. */
+    /** Kubernetes' 600 seats, and 50 more. */
     public static final RequestLimits DEFAULT =
             new RequestLimits(400, 200, 50, 20_000, Duration.ofSeconds(60));
 
@@ -27,5 +23,14 @@ public record RequestLimits(
                 || !requestMax.isPositive()) {
             throw new IllegalArgumentException("limits must be positive");
         }
+    }
+
+    int seats() {
+        return Math.clamp((long) readOnlyMax + mutatingMax + heartbeatsMax, 1, Integer.MAX_VALUE);
+    }
+
+    /** A quarter of the request's time, as in Kubernetes. */
+    Duration queueWaitMax() {
+        return requestMax.dividedBy(4);
     }
 }

@@ -278,6 +278,13 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
     }
 
     @Override
+    public int objectCount(RequestInfo info) {
+        return served.find(info.groupVersion(), info.resource())
+                .map(resource -> resource.cache().snapshot().namespace(info.namespace()).size())
+                .orElse(0);
+    }
+
+    @Override
     public ApiReply handle(ApiRequest request, RequestInfo info, User user)
             throws InterruptedException {
         var resource = lookup.find(info.groupVersion(), info.resource());

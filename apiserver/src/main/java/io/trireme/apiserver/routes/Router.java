@@ -97,6 +97,11 @@ public final class Router implements ApiHandler {
         this.extensions = parts.extensions();
     }
 
+    @Override
+    public int objectCount(RequestInfo info) {
+        return resources.objectCount(info);
+    }
+
     /** Whether the process works, and has done what follows a start, as in Kubernetes. */
     private static List<Readiness> healthz(Parts parts) {
         var sources = new ArrayList<>(parts.live());

@@ -11,6 +11,7 @@ import io.trireme.apiserver.User;
 import io.trireme.apiserver.chain.BearerTokens;
 import io.trireme.apiserver.chain.RequestChain;
 import io.trireme.apiserver.chain.TokenFile;
+import io.trireme.apiserver.flowcontrol.FlowConfig;
 import io.trireme.apiserver.http.ServerStartException;
 import io.trireme.apiserver.http.StatusReplies;
 import io.trireme.apiserver.metrics.LabelledMetrics;
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
 public final class ApiServer implements AutoCloseable {
     private final RequestChain chain;
     private final List<PolicyBootstrap> bootstraps;
+    private final FlowControlUpkeep flowControl;
     private final StatusReplies failures;
     private final List<Readiness> ready = new ArrayList<>();
     private HttpServer http;
@@ -105,6 +107,7 @@ public final class ApiServer implements AutoCloseable {
                                                 () -> rolesLoaded(parts),
                                                 parts.first()))
                         .toList();
+        this.flowControl = new FlowControlUpkeep(parts.objects());
         this.failures = failures;
     }
 
@@ -128,6 +131,13 @@ public final class ApiServer implements AutoCloseable {
             throw e;
         }
         server.bootstraps.forEach(PolicyBootstrap::start);
+        if (groupResources(parts.catalog().definitions()).contains(FlowConfig.SCHEMAS)) {
+            server.flowControl.start(
+                    server.chain.flowControl(),
+                    new DanglingConditions(server.handler(), parts.clock()),
+                    () -> rolesLoaded(parts),
+                    parts.first());
+        }
         return server;
     }
 
@@ -239,6 +249,7 @@ public final class ApiServer implements AutoCloseable {
     public void close() {
         stopping = true;
         bootstraps.forEach(PolicyBootstrap::close);
+        flowControl.close();
         if (http != null) {
             http.close();
         }

@@ -9,10 +9,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The flow schemas and priority levels of every cluster. They are there for clients that look at
- * them: what waits is decided by {@code RequestLimits}. Pure.
- */
+/** The flow schemas and priority levels of every cluster. Pure. */
 final class FlowControlPolicy {
     static final String GROUP = "flowcontrol.apiserver.k8s.io";
     private static final String AUTO_UPDATE = "apf.kubernetes.io/autoupdate-spec";

@@ -36,7 +36,7 @@ import java.util.function.BooleanSupplier;
  */
 final class PolicyBootstrap implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyBootstrap.class);
-    private static final User SYSTEM = User.of("system:apiserver", User.MASTERS);
+    static final User SYSTEM = User.of("system:apiserver", User.MASTERS);
     private static final Duration PAUSE_MIN = Duration.ofMillis(200);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 

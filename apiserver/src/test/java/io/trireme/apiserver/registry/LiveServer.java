@@ -51,6 +51,10 @@ final class LiveServer implements AutoCloseable {
     private final ResourceApi api;
 
     LiveServer(Path folder) throws IOException {
+        this(folder, RequestLimits.DEFAULT);
+    }
+
+    LiveServer(Path folder, RequestLimits limits) throws IOException {
         var metrics = new MetricRegistry();
         api =
                 ResourceApi.open(
@@ -70,8 +74,7 @@ final class LiveServer implements AutoCloseable {
         var tokens = Files.writeString(folder.resolve("tokens.csv"), TOKENS);
         server =
                 ApiServer.open(
-                        new ApiServerConfig(
-                                http, RequestLimits.DEFAULT, Optional.of(tokens), Optional.empty()),
+                        new ApiServerConfig(http, limits, Optional.of(tokens), Optional.empty()),
                         new ApiServerParts(
                                 api.catalog(),
                                 api,

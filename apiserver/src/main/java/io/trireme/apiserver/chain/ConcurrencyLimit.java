@@ -1,0 +1,74 @@
+package io.trireme.apiserver.chain;
+
+import io.trireme.api.status.ApiStatusException;
+import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.RequestInfo;
+import io.trireme.apiserver.User;
+import io.trireme.apiserver.flowcontrol.FlowControl;
+import io.trireme.apiserver.flowcontrol.Permit;
+import io.trireme.apiserver.metrics.LabelledMetrics;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The step that bounds concurrent requests: seats from flow control, and a count of streams. */
+final class ConcurrencyLimit {
+    private final Semaphore streams;
+    private final AtomicLong readOnlyCount;
+    private final AtomicLong mutatingCount;
+
+    ConcurrencyLimit(RequestLimits limits, LabelledMetrics metrics) {
+        this.streams = new Semaphore(limits.watchesMax());
+        var gauge =
+                metrics.gauge(
+                        "apiserver_current_inflight_requests",
+                        "Requests that run now, by kind.",
+                        "request_kind");
+        readOnlyCount = gauge.of("readOnly");
+        mutatingCount = gauge.of("mutating");
+    }
+
+    /**
+     * Admits a request until its response has been sent.
+     *
+     * @throws ApiStatusException 429
+     */
+    Permit enter(FlowControl.Route route, ApiRequest request, RequestInfo info, User user)
+            throws InterruptedException {
+        if (info.longRunning()) {
+            return stream(user);
+        }
+        var seats = route.acquire(info, request.query(), user);
+        var count = info.readOnly() ? readOnlyCount : mutatingCount;
+        count.incrementAndGet();
+        return () -> {
+            count.decrementAndGet();
+            seats.close();
+        };
+    }
+
+    /**
+     * Admits the setup of a watch, which holds a seat only until its response begins.
+     *
+     * @throws ApiStatusException 429
+     */
+    Permit enterSetup(FlowControl.Route route, ApiRequest request, RequestInfo info, User user)
+            throws InterruptedException {
+        return info.verb().equals("watch")
+                ? route.acquire(info, request.query(), user)
+                : Permit.NONE;
+    }
+
+    /** Administrators and the built-in leaders can watch even when others have used the limit. */
+    private Permit stream(User user) {
+        if (user.in(User.MASTERS)
+                || user.name().equals(User.CONTROLLER_MANAGER_NAME)
+                || user.name().equals(User.SCHEDULER_NAME)) {
+            return Permit.NONE;
+        }
+        if (!streams.tryAcquire()) {
+            throw FlowControl.tooManyRequests();
+        }
+        return streams::release;
+    }
+}
