@@ -130,17 +130,23 @@ public final class PodNetwork implements AutoCloseable {
                         links);
         report(plan.problems());
         var devices = new Devices(commands);
-        var steps = new ArrayList<Step>();
-        steps.add(() -> masquerading.sync(plan));
-        steps.add(() -> new Sysctls(commands).sync(plan));
-        steps.add(() -> devices.syncBridge(plan, links));
-        steps.add(() -> devices.syncTunnel(plan, links));
+        var failures = new ArrayList<Exception>();
+        attempt(() -> masquerading.sync(plan), failures);
+        attempt(() -> new Sysctls(commands).sync(plan), failures);
+        attempt(() -> devices.syncBridge(plan, links), failures);
+        // A failure below may concern a single peer, which must not keep this node NotReady.
+        boolean usable = failures.isEmpty();
+        attempt(() -> devices.syncTunnel(plan, links), failures);
         for (IpPrefix range : self.get().podRanges()) {
-            steps.add(() -> new Routes(commands).sync(plan, range.family(), serviceRangesKnown));
+            attempt(
+                    () -> new Routes(commands).sync(plan, range.family(), serviceRangesKnown),
+                    failures);
         }
         // The node turns Ready once this file exists, so it comes last.
-        steps.add(() -> CniConfig.write(config, plan));
-        runAll(steps);
+        if (usable) {
+            attempt(() -> CniConfig.write(config, plan), failures);
+        }
+        requireNone(failures);
     }
 
     /** The configured address comes first, whatever the Node's status says. */
@@ -172,16 +178,16 @@ public final class PodNetwork implements AutoCloseable {
         return texts.stream().map(IpPrefix::parse).flatMap(Optional::stream).toList();
     }
 
-    /** Runs every step, even after one has failed, and then throws so that the sync is retried. */
-    private static void runAll(List<Step> steps) throws InterruptedException {
-        var failures = new ArrayList<Exception>();
-        for (Step step : steps) {
-            try {
-                step.run();
-            } catch (IOException | RuntimeException e) {
-                failures.add(e);
-            }
+    private static void attempt(Step step, List<Exception> failures) throws InterruptedException {
+        try {
+            step.run();
+        } catch (IOException | RuntimeException e) {
+            failures.add(e);
         }
+    }
+
+    /** Throws so that the sync is retried. */
+    private static void requireNone(List<Exception> failures) {
         if (!failures.isEmpty()) {
             var failure =
                     new IllegalStateException(

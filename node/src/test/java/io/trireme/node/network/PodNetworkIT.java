@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.client.ApiClient;
+import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.NetworkNamespace;
 import io.trireme.node.network.TestHost.Reply;
 
@@ -57,6 +58,34 @@ final class PodNetworkIT {
                     }
                 }
             }
+        }
+    }
+
+    @Test
+    void nodeGetsNoCniConfigurationWhileNftFails(@TempDir Path directory) throws Exception {
+        TestHost node = cluster.node(1);
+        Path failures = Files.createFile(directory.resolve("failures"));
+        String failNft =
+                "if [ $1 = nft ] && [ ! -e \"$0.end\" ]; then echo >>\"$0\"; exit 1; fi; exec \"$@\"";
+        Path cniConfig = directory.resolve(CniConfig.FILE_NAME);
+        var commands =
+                new Commands(
+                        List.of(
+                                "nsenter",
+                                "--net=" + node.namespace().path(),
+                                "sh",
+                                "-c",
+                                failNft,
+                                failures.toString()));
+        var config = new PodNetworkConfig(directory, directory.resolve("ipam"));
+        try (var _ =
+                PodNetwork.open(config, cluster.context(node), commands, Duration.ofHours(1))) {
+            eventually().until(() -> Files.size(failures) >= 2);
+            assertFalse(Files.exists(cniConfig));
+
+            Files.createFile(directory.resolve("failures.end"));
+
+            eventually().until(() -> Files.exists(cniConfig));
         }
     }
 
