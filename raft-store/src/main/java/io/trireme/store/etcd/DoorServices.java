@@ -6,6 +6,7 @@ import io.trireme.store.Store;
 
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** What the door of a store answers, and to whom; all but its transport. */
 final class DoorServices {
@@ -17,12 +18,12 @@ final class DoorServices {
     private final Access access;
     private final LastingCalls calls = new LastingCalls();
 
-    DoorServices(EtcdConfig config, Store store, InstantSource clock) {
+    DoorServices(EtcdConfig config, Store store, InstantSource clock, LongSupplier nanoTime) {
         this.store = store;
         this.config = config;
         this.recent = new RecentStatus(store, System::nanoTime);
         this.headers = new Headers(store, config.clusterId(), recent);
-        this.tokens = new Tokens(clock, System::nanoTime);
+        this.tokens = new Tokens(clock, nanoTime);
         this.access = new Access(store, tokens);
     }
 

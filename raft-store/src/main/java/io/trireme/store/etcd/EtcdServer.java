@@ -56,7 +56,7 @@ public final class EtcdServer implements AutoCloseable {
      * @throws EtcdStartException if a PEM file cannot be read, or the address is taken
      */
     public static EtcdServer open(EtcdConfig config, Store store) {
-        var door = new DoorServices(config, store, InstantSource.system());
+        var door = new DoorServices(config, store, InstantSource.system(), System::nanoTime);
         List<ServerServiceDefinition> services =
                 door.services().stream().map(BindableService::bindService).toList();
         var metrics = new CallMetrics(services);
