@@ -2,6 +2,7 @@ package io.trireme.node.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -51,12 +52,13 @@ public final class UnsupportedFields {
     /** The fields that have no effect. The pod runs without them. */
     public static List<String> ignored(Pod pod) {
         var fields = new ArrayList<String>();
+        if (pod.getSpec().getResources() != null) {
+            fields.addAll(unenforcedLimits("spec", pod.getSpec().getResources()));
+        }
         for (var container : PodContainer.of(pod)) {
-            for (String name : ResourceLimits.requirements(container.spec()).getLimits().keySet()) {
-                if (name.equals("ephemeral-storage") || name.startsWith("hugepages-")) {
-                    fields.add(container.fieldPath() + ".resources.limits." + name);
-                }
-            }
+            fields.addAll(
+                    unenforcedLimits(
+                            container.fieldPath(), ResourceLimits.requirements(container.spec())));
         }
         for (var volume : pod.getSpec().getVolumes()) {
             var emptyDir = volume.getEmptyDir();
@@ -73,5 +75,12 @@ public final class UnsupportedFields {
             }
         }
         return fields;
+    }
+
+    private static List<String> unenforcedLimits(String path, ResourceRequirements resources) {
+        return resources.getLimits().keySet().stream()
+                .filter(name -> name.equals("ephemeral-storage") || name.startsWith("hugepages-"))
+                .map(name -> path + ".resources.limits." + name)
+                .toList();
     }
 }

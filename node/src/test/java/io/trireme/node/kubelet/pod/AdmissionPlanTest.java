@@ -86,6 +86,7 @@ class AdmissionPlanTest {
                         """
                         {'hostUsers':false,'volumes':[{'name':'v','image':{'reference':'i'}}],
                          'securityContext':{'supplementalGroupsPolicy':'Strict'},
+                         'resources':{'limits':{'hugepages-2Mi':'4Mi'}},
                          'containers':[{'name':'a','resources':{'limits':{'ephemeral-storage':'1Gi'}},
                                         'volumeMounts':[{'recursiveReadOnly':'Enabled'}]}]}""");
         assertEquals(
@@ -106,7 +107,9 @@ class AdmissionPlanTest {
                         "spec.containers{a}.volumeMounts.recursiveReadOnly (needs containerd 2.0)"),
                 UnsupportedFields.blocking(pod, containerd16));
         assertEquals(
-                List.of("spec.containers{a}.resources.limits.ephemeral-storage"),
+                List.of(
+                        "spec.resources.limits.hugepages-2Mi",
+                        "spec.containers{a}.resources.limits.ephemeral-storage"),
                 UnsupportedFields.ignored(pod));
     }
 }
