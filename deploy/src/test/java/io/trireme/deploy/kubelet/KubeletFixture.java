@@ -164,6 +164,11 @@ final class KubeletFixture implements AutoCloseable, RunningPods {
     }
 
     @Override
+    public boolean awaitSynced(Duration timeout) {
+        return true;
+    }
+
+    @Override
     public List<Pod> pods() {
         var copy = ObjectCodec.copy(pod);
         copy.getStatus().setContainerStatuses(List.copyOf(statuses));

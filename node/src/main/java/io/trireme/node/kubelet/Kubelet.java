@@ -12,6 +12,7 @@ import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.status.NodeStatusReporter;
 import io.trireme.node.kubelet.worker.PodWorkers;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,6 +49,11 @@ public final class Kubelet implements RunningPods, AutoCloseable {
     /** The reasons for which the node cannot run pods; empty when it is healthy. */
     public List<String> healthProblems() {
         return monitor.health().runtimeProblem().stream().toList();
+    }
+
+    @Override
+    public boolean awaitSynced(Duration timeout) throws InterruptedException {
+        return workers.awaitSynced(timeout);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.trireme.node.kubelet;
 
 import io.fabric8.kubernetes.api.model.Pod;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,6 +11,14 @@ import java.util.Optional;
  * can be newer than the one in the API. A {@code containerID} there is {@code RUNTIME://ID}.
  */
 public interface RunningPods {
+    /**
+     * Waits until a kubelet that has just started knows its pods. Before that, the other methods
+     * would report a running pod as missing.
+     *
+     * @return false at the timeout
+     */
+    boolean awaitSynced(Duration timeout) throws InterruptedException;
+
     List<Pod> pods();
 
     Optional<Pod> findPod(String namespace, String name);

@@ -3,22 +3,26 @@ package io.trireme.node.kubelet.server;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.node.cri.CriException;
+import io.trireme.node.kubelet.RunningPods;
 import io.trireme.serving.TextReply;
 import io.trireme.serving.http.PlainTextFailures;
 import io.trireme.serving.http.RequestHandler;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /** The path of a request: authentication, authorization, then its endpoint. */
 record KubeletHandler(
         Authenticator authenticator,
         Authorizer authorizer,
+        RunningPods pods,
         StatusEndpoints status,
         LogsEndpoint logs,
         StreamEndpoints streams)
         implements RequestHandler {
     private static final PlainTextFailures FAILURES = new PlainTextFailures();
+    private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(20);
 
     /** The server lets the clients of such requests pause for hours, as a stopped terminal does. */
     @Override
@@ -51,6 +55,13 @@ record KubeletHandler(
         List<String> segments = List.of(request.path().substring(1).split("/"));
         List<String> parameters =
                 segments.isEmpty() ? segments : segments.subList(1, segments.size());
+        boolean needsPods =
+                endpoint == Endpoint.PODS
+                        || endpoint == Endpoint.CONTAINER_LOGS
+                        || endpoint.upgrades();
+        if (needsPods && !pods.awaitSynced(SYNC_TIMEOUT)) {
+            throw Rejections.of(503, "the kubelet is starting and has not synced its pods yet");
+        }
         return switch (endpoint) {
             case PODS -> parameters.isEmpty() ? status.pods() : TextReply.pageNotFound();
             case METRICS -> parameters.isEmpty() ? status.metrics() : TextReply.pageNotFound();

@@ -51,6 +51,7 @@ public final class KubeletServer implements AutoCloseable {
                                 node.clock(),
                                 System::nanoTime),
                         new Authorizer(node.nodeName(), reviews, System::nanoTime),
+                        pods,
                         new StatusEndpoints(pods, healthProblems, node.metrics()),
                         new LogsEndpoint(pods, runtime, node.clock()),
                         new StreamEndpoints(pods, runtime));

@@ -55,6 +55,7 @@ final class PodWorker {
 
     private volatile Pod desired;
     private volatile boolean removed;
+    private volatile boolean observed;
     private volatile Optional<String> sandboxId = Optional.empty();
 
     // The rest belongs to the worker's thread.
@@ -107,6 +108,10 @@ final class PodWorker {
 
     void wake() {
         wakeup.signal();
+    }
+
+    boolean hasObserved() {
+        return observed;
     }
 
     Optional<String> findSandboxId() {
@@ -175,6 +180,7 @@ final class PodWorker {
         var situation = new PodSituation(pod, runtime, actions.progress(probers.states(), failure));
         sandboxId = situation.findSandbox().map(SandboxInstance::id);
         report(situation, info.get(), resizePending, gone);
+        observed = true;
         if (situation.terminated()) {
             tasks.close();
             return cleanup.run(situation, gone);

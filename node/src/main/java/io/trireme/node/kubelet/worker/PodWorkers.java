@@ -21,6 +21,7 @@ import io.trireme.node.kubelet.reference.ReferencedObjects;
 import io.trireme.node.kubelet.runtime.OrphanPods;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
 import io.trireme.node.kubelet.volume.VolumeManager;
+import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
 
@@ -43,6 +44,7 @@ public final class PodWorkers implements AutoCloseable {
     private final Wakeup sweep = new Wakeup();
     private final RestartingThread sweeper =
             new RestartingThread("pod-sweeper", this::sweepForever);
+    private volatile boolean synced;
 
     public PodWorkers(
             KubeletConfig config,
@@ -99,6 +101,19 @@ public final class PodWorkers implements AutoCloseable {
                                 sweep.signal();
                             }
                         });
+    }
+
+    /** Waits until each pod of the first list has been observed in the runtime once. */
+    public boolean awaitSynced(Duration timeout) throws InterruptedException {
+        var deadline = Deadline.in(timeout);
+        while (!synced && !deadline.passed()) {
+            if (pods.hasSynced() && byUid.values().stream().allMatch(PodWorker::hasObserved)) {
+                synced = true;
+            } else {
+                deadline.sleep(Duration.ofMillis(50));
+            }
+        }
+        return synced;
     }
 
     public List<Pod> pods() {

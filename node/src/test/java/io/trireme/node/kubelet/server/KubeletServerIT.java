@@ -102,6 +102,11 @@ final class KubeletServerIT {
 
     private record OnePod() implements RunningPods {
         @Override
+        public boolean awaitSynced(Duration timeout) {
+            return true;
+        }
+
+        @Override
         public List<Pod> pods() {
             return List.of(
                     ObjectCodec.read(
