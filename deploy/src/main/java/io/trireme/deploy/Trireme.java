@@ -27,7 +27,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** The command line. A wrong use or configuration ends with one sentence and a code of its own. */
 @Command(
         name = "trireme",
-        description = "A highly available Kubernetes control plane with its store built in.",
+        description = "A highly available Kubernetes with its store built in.",
         subcommands = {
             UpCommand.class,
             StatusCommand.class,

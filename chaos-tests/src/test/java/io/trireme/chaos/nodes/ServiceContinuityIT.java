@@ -80,7 +80,15 @@ final class ServiceContinuityIT {
 
         cluster.kill(NODE + "-agent");
         load.requireNoLoss();
+        var status = cluster.trireme("status", "--output=json");
+        assertEquals(1, status.exit());
+        assertTrue(status.out().contains("\"agentPid\" : null"), status.out());
         cluster.restart();
+        // At once: a kubelet that is still starting must not report its pods as missing.
+        for (Pod pod :
+                namespace.client().pods().withField("spec.nodeName", NODE).list().getItems()) {
+            assertEquals("ok", namespace.exec(pod.getMetadata().getName(), "echo", "ok"));
+        }
 
         requireUntouched(before, load);
     }

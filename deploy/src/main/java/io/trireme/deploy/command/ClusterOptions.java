@@ -22,7 +22,7 @@ final class ClusterOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             description =
-                    "where the administrator's kubeconfig is written (default: where it was written"
+                    "where `up` writes the administrator's kubeconfig (default: where it did"
                             + " before; trireme.kubeconfig beside the trireme script, or in DIR with"
                             + " --dir)")
     private Path kubeconfig;

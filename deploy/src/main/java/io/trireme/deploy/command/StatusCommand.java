@@ -5,6 +5,7 @@ import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.ClusterPki.ClientFiles;
+import io.trireme.deploy.status.LocalNodeStatus;
 import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.status.StatusTable;
 
@@ -17,18 +18,20 @@ import picocli.CommandLine.Spec;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
 import javax.net.ssl.SSLContext;
 
-/** Shows who leads what; exit code 0 if all servers are ready, else 1. */
+/** Shows who leads what; exit code 0 if all servers are ready and all local nodes run, else 1. */
 @Command(
         name = "status",
         description = {
             "Shows who leads, who lags and who is down.",
             "Each server answers from its memory, so that it can without a quorum; then it is said",
-            "how old the answer is. Ends with 1 when a server is not ready."
+            "how old the answer is. Ends with 1 when a server is not ready, or a process of a",
+            "local cluster's real node is down."
         },
         mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
@@ -58,19 +61,23 @@ public final class StatusCommand implements Callable<Integer> {
         try (var reader = reader()) {
             while (true) {
                 var status = reader.read();
+                List<LocalNodeStatus> nodes =
+                        cluster.server().isEmpty()
+                                ? LocalNodeStatus.of(cluster.local())
+                                : List.of();
                 out.println(
                         switch (output) {
-                            case json -> status.toJson(clock.instant());
+                            case json -> status.toJson(clock.instant(), nodes);
                             case table -> StatusTable.of(status, clock.instant());
                         });
-                if (output == Output.table
-                        && cluster.server().isEmpty()
-                        && cluster.local().layout().hasRealNodes()) {
-                    out.println(StatusTable.ofNodes(cluster.local()));
+                if (output == Output.table && !nodes.isEmpty()) {
+                    out.println(StatusTable.ofNodes(nodes));
                 }
                 out.flush();
                 if (!watch) {
-                    return status.allReady() ? 0 : 1;
+                    return status.allReady() && nodes.stream().allMatch(LocalNodeStatus::running)
+                            ? 0
+                            : 1;
                 }
                 Thread.sleep(Duration.ofSeconds(1));
             }

@@ -78,6 +78,11 @@ public record ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseS
      * @param now when the servers were asked
      */
     public String toJson(Instant now) {
+        return toJson(now, List.of());
+    }
+
+    /** The same with the field {@code nodes}, if there are real nodes. */
+    public String toJson(Instant now, List<LocalNodeStatus> nodes) {
         ObjectNode root = JSON.createObjectNode();
         var list = root.putArray("servers");
         for (ServerStatus server : servers) {
@@ -117,6 +122,15 @@ public record ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseS
         asOf(now)
                 .ifPresentOrElse(
                         time -> root.put("asOf", time.toString()), () -> root.putNull("asOf"));
+        for (var node : nodes) {
+            root.withArrayProperty("nodes")
+                    .addObject()
+                    .put("name", node.name())
+                    .put("address", node.address())
+                    .put("initPid", node.init().orElse(null))
+                    .put("containerdPid", node.containerd().orElse(null))
+                    .put("agentPid", node.agent().orElse(null));
+        }
         return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
     }
 }

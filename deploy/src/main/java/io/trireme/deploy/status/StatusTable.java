@@ -1,11 +1,7 @@
 package io.trireme.deploy.status;
 
-import io.trireme.deploy.cluster.AddressPlan;
-import io.trireme.deploy.cluster.ClusterProcesses;
-import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 
-import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,21 +48,18 @@ public final class StatusTable {
     }
 
     /** The processes of a local cluster's real nodes, by pid. */
-    public static String ofNodes(LocalCluster cluster) throws IOException {
+    public static String ofNodes(List<LocalNodeStatus> nodes) {
         var rows = new ArrayList<List<String>>();
         rows.add(List.of("NODE", "ADDRESS", "INIT", "CONTAINERD", "AGENT"));
-        for (String node : cluster.layout().nodes()) {
-            var row = new ArrayList<>(List.of(node, new AddressPlan(cluster.layout()).node(node)));
-            for (String name : ClusterProcesses.namesOf(node)) {
-                row.add(
-                        cluster.processes()
-                                .find(name)
-                                .map(process -> String.valueOf(process.pid()))
-                                .orElse("down"));
+        for (var node : nodes) {
+            var row = new ArrayList<>(List.of(node.name(), node.address()));
+            for (var pid : List.of(node.init(), node.containerd(), node.agent())) {
+                row.add(pid.map(String::valueOf).orElse("down"));
             }
             rows.add(row);
         }
-        return table(rows);
+        boolean running = nodes.stream().allMatch(LocalNodeStatus::running);
+        return table(rows) + (running ? "" : "\nStart what is down with: sudo ./trireme up\n");
     }
 
     private static String holder(LeaseStatus lease, Instant now) {
