@@ -64,4 +64,5 @@ spec:
         - -c
         - |
           trap 'exit 0' TERM
+          until wget -q -O /dev/null http://web 2>/dev/null; do sleep 1; done # web may start later
           while :; do wget -q -O - http://web; sleep 1; done
