@@ -383,7 +383,7 @@ class KubeletIT {
         namespace.awaitReady("mapped");
 
         String fetch =
-                "for port in 18080 18081; do until wget -qO- -T 5 $NODE:$port >>/out/names; do sleep 0.2; done; done";
+                "for port in 18080 18081; do until timeout 10 wget -qO- $NODE:$port >>/out/names; do sleep 0.2; done; done";
         namespace.run("client", "node-3", "NODE=" + address + "; " + fetch);
         await().until(() -> namespace.lines("node-3", "names"), List.of("mapped", NODE)::equals);
     }
