@@ -77,6 +77,21 @@ final class NetworkModelIT {
     }
 
     @Test
+    void clusterDnsAnswersOverUdpAndTcp() throws Exception {
+        for (String transport : List.of("+notcp", "+tcp")) {
+            assertEquals(
+                    "10.96.0.1",
+                    nodes.on("node-1")
+                            .output(
+                                    "dig",
+                                    transport,
+                                    "+short",
+                                    "@10.96.0.10",
+                                    "kubernetes.default.svc.cluster.local"));
+        }
+    }
+
+    @Test
     void podsReachTheKubernetesService() throws Exception {
         namespace.run(
                 "client",

@@ -107,7 +107,9 @@ final class MessageDecoder {
         long timeToLive = in.readUnsignedInt();
         int length = in.readUnsignedShort();
         // The view ends with the record, and keeps the indexes that compression pointers use.
-        ByteBuf data = in.duplicate().writerIndex(in.skipBytes(length).readerIndex());
+        // duplicate() would not: that of a pooled slice has the indexes of the underlying buffer.
+        int start = in.readerIndex();
+        ByteBuf data = in.slice(0, in.skipBytes(length).readerIndex()).readerIndex(start);
         // The types whose names may be compressed (RFC 3597 section 4), by the layout of their
         // data.
         var parts =
