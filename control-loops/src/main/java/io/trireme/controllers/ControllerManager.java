@@ -36,7 +36,7 @@ public final class ControllerManager implements AutoCloseable {
     private final ApiEventRecorder events;
 
     private final StandbyQueues standby;
-    private final Rehearsal rehearsal;
+    private final StandbyWarmUp rehearsal;
 
     private ControllerManager(
             SharedInformers informers,
@@ -44,7 +44,7 @@ public final class ControllerManager implements AutoCloseable {
             List<Controller> controllers,
             LeaderElector elector,
             ApiEventRecorder events,
-            Rehearsal rehearsal) {
+            StandbyWarmUp rehearsal) {
         this.informers = informers;
         this.metadata = metadata;
         this.controllers = controllers;
@@ -82,7 +82,7 @@ public final class ControllerManager implements AutoCloseable {
         informers.start();
         metadata.start();
         var rehearsal =
-                new Rehearsal(
+                new StandbyWarmUp(
                         controllers,
                         named,
                         new ObjectKey(config.election().namespace(), config.election().leaseName()),

@@ -88,7 +88,7 @@ public final class ControlPlane implements AutoCloseable {
         var registryConfig = registryConfig(config).withTokens(issuer);
         var controllerConfig = controllerConfig(config, issuer, clock);
         var metrics = new SummingRegistry();
-        var certificates = parts.add(CertificateEnds.watch(config, clock));
+        var certificates = parts.add(CertificateExpiry.watch(config, clock));
         var definitions = BuiltInKinds.definitions();
         var schemas = SchemaCatalog.builtIn();
 

@@ -92,7 +92,7 @@ public final class Trireme implements Runnable {
         return root.setParameterExceptionHandler((exception, _) -> wrongUse(exception))
                 .setExecutionExceptionHandler(
                         (exception, commandLine, _) -> {
-                            String why = Sentence.of(exception);
+                            String why = ErrorMessages.of(exception);
                             if (why.isEmpty()) {
                                 throw exception;
                             }

@@ -121,7 +121,7 @@ final class LeaseCalls {
 
     /**
      * Told once per outage: each candidate tries again every second or so as long as it lasts. One
-     * late answer is none, since the first is given little time ({@link Patience}).
+     * late answer is none, since the first is given little time ({@link RequestBackoff}).
      */
     private void failed(String call, Exception failure) {
         boolean onlyLate = failing.add(call) && failure instanceof TimeoutException;

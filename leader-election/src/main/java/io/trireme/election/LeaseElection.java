@@ -36,7 +36,7 @@ final class LeaseElection {
     private final ElectionConfig config;
     private final Supplier<String> suffixes;
     private final ObservedLease observed;
-    private final Patience patience;
+    private final RequestBackoff patience;
 
     private Phase phase = Phase.FOLLOWING;
     private boolean closing;
@@ -79,7 +79,7 @@ final class LeaseElection {
         this.config = requireNonNull(config, "config");
         this.suffixes = requireNonNull(suffixes, "suffixes");
         this.observed = new ObservedLease(now);
-        this.patience = new Patience(config.retryPeriod(), config.renewDeadline());
+        this.patience = new RequestBackoff(config.retryPeriod(), config.renewDeadline());
         this.nextAttemptAt = now;
         this.restUntil = now;
     }

@@ -97,7 +97,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
     private final RbacIndex rbac;
     private final Authorizer authorizer;
     private final Optional<ServiceAccountTokens> tokens;
-    private final Reviewers reviewers;
+    private final DynamicAdmission reviewers;
     private final RemoteAggregation aggregation;
     private final Upkeep upkeep;
 
@@ -144,7 +144,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         var services = new ServiceEndpoints(reader, random);
         var webhookCalls = new WebhookCalls(upstream, services);
         var around = new Surroundings(reader, live, served, authorizer);
-        reviewers = Reviewers.open(around, served, webhookCalls, clock);
+        reviewers = DynamicAdmission.open(around, served, webhookCalls, clock);
         var namespaces = new ActiveNamespaces(caches.get(ActiveNamespaces.NAMESPACES), live);
         var admission =
                 AdmissionChain.standard(

@@ -20,10 +20,10 @@ final class Comparison {
             |---|---|---|---|---|---|---|---|---|
             """;
 
-    private final Map<Contender, Map<Phase, List<PhaseResult>>> results =
-            new EnumMap<>(Contender.class);
+    private final Map<SystemUnderTest, Map<Phase, List<PhaseResult>>> results =
+            new EnumMap<>(SystemUnderTest.class);
 
-    void add(Contender contender, Phase phase, PhaseResult result) {
+    void add(SystemUnderTest contender, Phase phase, PhaseResult result) {
         results.computeIfAbsent(contender, _ -> new EnumMap<>(Phase.class))
                 .computeIfAbsent(phase, _ -> new ArrayList<>())
                 .add(result);
@@ -31,13 +31,17 @@ final class Comparison {
 
     boolean allMet() {
         return phases().stream()
-                .allMatch(one -> one.met(of(Contender.ETCD, one), of(Contender.TRIREME, one)));
+                .allMatch(
+                        one ->
+                                one.met(
+                                        of(SystemUnderTest.ETCD, one),
+                                        of(SystemUnderTest.TRIREME, one)));
     }
 
     /** In which both were measured. */
     private Set<Phase> phases() {
         var phases = EnumSet.allOf(Phase.class);
-        for (Contender contender : Contender.values()) {
+        for (SystemUnderTest contender : SystemUnderTest.values()) {
             phases.retainAll(results.getOrDefault(contender, Map.of()).keySet());
         }
         return phases;
@@ -54,7 +58,7 @@ final class Comparison {
         }
         table.append("\nEach run, calls a second; in brackets, failed calls:\n\n");
         for (Phase phase : phases()) {
-            for (Contender contender : Contender.values()) {
+            for (SystemUnderTest contender : SystemUnderTest.values()) {
                 table.append(
                         "- %s, %d clients, %s: %s%n"
                                 .formatted(
@@ -68,8 +72,8 @@ final class Comparison {
     }
 
     private String row(Phase phase) {
-        List<PhaseResult> etcd = of(Contender.ETCD, phase);
-        List<PhaseResult> trireme = of(Contender.TRIREME, phase);
+        List<PhaseResult> etcd = of(SystemUnderTest.ETCD, phase);
+        List<PhaseResult> trireme = of(SystemUnderTest.TRIREME, phase);
         double before = Medians.of(etcd, PhaseResult::perSecond);
         double after = Medians.of(trireme, PhaseResult::perSecond);
         return String.format(
@@ -88,8 +92,8 @@ final class Comparison {
 
     private String watchRow() {
         ToDoubleFunction<PhaseResult> watch = one -> one.watchP99Millis().orElseThrow();
-        double etcd = Medians.of(of(Contender.ETCD, Phase.KUBERNETES), watch);
-        double trireme = Medians.of(of(Contender.TRIREME, Phase.KUBERNETES), watch);
+        double etcd = Medians.of(of(SystemUnderTest.ETCD, Phase.KUBERNETES), watch);
+        double trireme = Medians.of(of(SystemUnderTest.TRIREME, Phase.KUBERNETES), watch);
         return String.format(
                 Locale.ROOT,
                 "| watch delivery after the write's answer, p99, in the same runs | %d"
@@ -119,7 +123,7 @@ final class Comparison {
                 .collect(Collectors.joining(", "));
     }
 
-    private List<PhaseResult> of(Contender contender, Phase phase) {
+    private List<PhaseResult> of(SystemUnderTest contender, Phase phase) {
         return results.get(contender).get(phase);
     }
 }

@@ -39,14 +39,14 @@ public final class LeaderDeaths {
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        var given = Arguments.parse(arguments, Map.of("kills", "50", "of", Contender.ALL));
+        var given = Arguments.parse(arguments, Map.of("kills", "50", "of", SystemUnderTest.ALL));
         var deaths = new LeaderDeaths(System.out, given.folder());
-        boolean met = deaths.measure(given.count("kills"), given.some("of", Contender.class));
+        boolean met = deaths.measure(given.count("kills"), given.some("of", SystemUnderTest.class));
         System.exit(met ? 0 : 1);
     }
 
     /** Whether all goals are met; of one contender alone there are only its kills. */
-    private boolean measure(int kills, Collection<Contender> contenders)
+    private boolean measure(int kills, Collection<SystemUnderTest> contenders)
             throws IOException, InterruptedException {
         out.println("Machine: " + Machine.describe());
         out.printf(
@@ -57,11 +57,11 @@ public final class LeaderDeaths {
                 parent);
         for (int done = 0; done < kills; done += BLOCK) {
             int block = Math.min(BLOCK, kills - done);
-            for (Contender contender : contenders) {
+            for (SystemUnderTest contender : contenders) {
                 RunFolder.use(parent, out, places -> killAll(contender, places, block));
             }
         }
-        if (contenders.size() < Contender.values().length) {
+        if (contenders.size() < SystemUnderTest.values().length) {
             return true;
         }
         out.println();
@@ -69,7 +69,7 @@ public final class LeaderDeaths {
         return comparison.allMet();
     }
 
-    private void killAll(Contender contender, MemberPlaces places, int kills)
+    private void killAll(SystemUnderTest contender, MemberPlaces places, int kills)
             throws IOException, InterruptedException {
         try (var processes = MemberProcesses.start(contender, places);
                 var connections = new EtcdConnections(places)) {
@@ -131,7 +131,7 @@ public final class LeaderDeaths {
                 Outages.longestGap(answers, killedNanos).toNanos() / 1e6);
     }
 
-    private void print(Contender contender, int kill, boolean atLeader, Outage outage)
+    private void print(SystemUnderTest contender, int kill, boolean atLeader, Outage outage)
             throws IOException {
         out.printf(
                 Locale.ROOT,

@@ -56,7 +56,7 @@ public final class MachineLimits {
         Path parent = given.folder();
         limits.out.println("Machine: " + Machine.describe());
         RunFolder.use(parent, limits.out, places -> limits.flushes(places.folder()));
-        for (Contender contender : Contender.values()) {
+        for (SystemUnderTest contender : SystemUnderTest.values()) {
             RunFolder.use(parent, limits.out, places -> limits.calls(contender, places));
         }
     }
@@ -83,7 +83,7 @@ public final class MachineLimits {
         return PhaseResult.of(latencies, length.toNanos() / 1e9, 0);
     }
 
-    private void calls(Contender contender, MemberPlaces places)
+    private void calls(SystemUnderTest contender, MemberPlaces places)
             throws IOException, InterruptedException {
         try (var processes = MemberProcesses.start(contender, places);
                 var connections = new EtcdConnections(places)) {

@@ -18,7 +18,7 @@ final class MemberProcesses implements AutoCloseable {
 
     private static final long END_SECONDS_MAX = 15;
 
-    private final Contender contender;
+    private final SystemUnderTest contender;
     private final MemberPlaces places;
     private final long quotaBytes;
     private final Map<String, Process> processes = new ConcurrentSkipListMap<>();
@@ -26,18 +26,19 @@ final class MemberProcesses implements AutoCloseable {
     /** For a run that is interrupted: etcd would outlive us. */
     private final Thread onExit = new Thread(this::kill, "kill-members");
 
-    private MemberProcesses(Contender contender, MemberPlaces places, long quotaBytes) {
+    private MemberProcesses(SystemUnderTest contender, MemberPlaces places, long quotaBytes) {
         this.contender = contender;
         this.places = places;
         this.quotaBytes = quotaBytes;
     }
 
     /** Starts all, as members of a new group. */
-    static MemberProcesses start(Contender contender, MemberPlaces places) throws IOException {
+    static MemberProcesses start(SystemUnderTest contender, MemberPlaces places)
+            throws IOException {
         return start(contender, places, QUOTA_BYTES);
     }
 
-    static MemberProcesses start(Contender contender, MemberPlaces places, long quotaBytes)
+    static MemberProcesses start(SystemUnderTest contender, MemberPlaces places, long quotaBytes)
             throws IOException {
         var members = new MemberProcesses(contender, places, quotaBytes);
         Runtime.getRuntime().addShutdownHook(members.onExit);

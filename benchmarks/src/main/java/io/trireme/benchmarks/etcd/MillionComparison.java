@@ -13,10 +13,10 @@ final class MillionComparison {
             |---|---|---|---|---|---|
             """;
 
-    private final Map<Contender, Map<MillionMeasure, Double>> values =
-            new EnumMap<>(Contender.class);
+    private final Map<SystemUnderTest, Map<MillionMeasure, Double>> values =
+            new EnumMap<>(SystemUnderTest.class);
 
-    void add(Contender contender, MillionMeasure measure, double value) {
+    void add(SystemUnderTest contender, MillionMeasure measure, double value) {
         values.computeIfAbsent(contender, _ -> new EnumMap<>(MillionMeasure.class))
                 .put(measure, value);
     }
@@ -27,21 +27,21 @@ final class MillionComparison {
     }
 
     private boolean met(MillionMeasure measure) {
-        double trireme = value(Contender.TRIREME, measure);
+        double trireme = value(SystemUnderTest.TRIREME, measure);
         return switch (measure.goal) {
             case NONE -> !Double.isNaN(trireme);
-            case BELOW_ETCD -> trireme < value(Contender.ETCD, measure);
+            case BELOW_ETCD -> trireme < value(SystemUnderTest.ETCD, measure);
             case TWICE_QUIET ->
-                    quietRatio(Contender.TRIREME, measure) <= MillionMeasure.QUIET_RATIO_MAX;
+                    quietRatio(SystemUnderTest.TRIREME, measure) <= MillionMeasure.QUIET_RATIO_MAX;
         };
     }
 
-    private double quietRatio(Contender contender, MillionMeasure measure) {
+    private double quietRatio(SystemUnderTest contender, MillionMeasure measure) {
         return value(contender, measure) / value(contender, MillionMeasure.PUT_QUIET);
     }
 
     /** Not a number if it was not measured: nothing compares with that. */
-    private double value(Contender contender, MillionMeasure measure) {
+    private double value(SystemUnderTest contender, MillionMeasure measure) {
         return values.getOrDefault(contender, Map.of()).getOrDefault(measure, Double.NaN);
     }
 
@@ -55,8 +55,8 @@ final class MillionComparison {
                             Locale.ROOT,
                             "| %s | %s | %s | %s | %s | %s |%n",
                             measure.title,
-                            cell(Contender.ETCD, measure),
-                            cell(Contender.TRIREME, measure),
+                            cell(SystemUnderTest.ETCD, measure),
+                            cell(SystemUnderTest.TRIREME, measure),
                             ratio(measure),
                             measure.goal.text,
                             measure.goal == MillionMeasure.Goal.NONE ? "" : met));
@@ -65,11 +65,12 @@ final class MillionComparison {
     }
 
     private String ratio(MillionMeasure measure) {
-        double ratio = value(Contender.TRIREME, measure) / value(Contender.ETCD, measure);
+        double ratio =
+                value(SystemUnderTest.TRIREME, measure) / value(SystemUnderTest.ETCD, measure);
         return Double.isFinite(ratio) ? String.format(Locale.ROOT, "%.2f×", ratio) : "–";
     }
 
-    private String cell(Contender contender, MillionMeasure measure) {
+    private String cell(SystemUnderTest contender, MillionMeasure measure) {
         double value = value(contender, measure);
         if (Double.isNaN(value)) {
             return "not measured";

@@ -14,7 +14,7 @@ import java.util.Map;
  * Memory, disk, restart, snapshot, install and compaction with many keys of 1 KiB, of etcd and then
  * of Trireme's store, and what those do to a put; prints a table for docs/benchmarks.md, and the
  * exit code is 1 when a goal is missed. Arguments: {@code keys=} (1000000), {@code settle=} seconds
- * of rest (60), {@code of=} which of the two ({@value Contender#ALL}), {@code folder=}.
+ * of rest (60), {@code of=} which of the two ({@value SystemUnderTest#ALL}), {@code folder=}.
  */
 public final class MillionKeys {
     private MillionKeys() {}
@@ -22,7 +22,8 @@ public final class MillionKeys {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         var given =
                 Arguments.parse(
-                        arguments, Map.of("keys", "1000000", "settle", "60", "of", Contender.ALL));
+                        arguments,
+                        Map.of("keys", "1000000", "settle", "60", "of", SystemUnderTest.ALL));
         int keys = given.count("keys");
         var settle = Duration.ofSeconds(given.count("settle"));
         Path parent = given.folder();
@@ -30,7 +31,7 @@ public final class MillionKeys {
         out.println("Machine: " + Machine.describe());
         out.printf(Locale.ROOT, "%,d keys of 1 KiB, in %s%n", keys, parent);
         var comparison = new MillionComparison();
-        for (Contender contender : given.some("of", Contender.class)) {
+        for (SystemUnderTest contender : given.some("of", SystemUnderTest.class)) {
             var report = new MillionReport(out, contender, comparison);
             try {
                 RunFolder.use(parent, out, places -> measure(places, keys, settle, report));

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Prints what one contender did at once, with what it was made of, and gives it to the table. */
-record MillionReport(PrintStream out, Contender contender, MillionComparison comparison) {
+record MillionReport(PrintStream out, SystemUnderTest contender, MillionComparison comparison) {
     void add(MillionMeasure measure, double value) {
         add(measure, value, "");
     }

@@ -21,16 +21,16 @@ final class OutageComparison {
             |---|---|---|---|---|---|
             """;
 
-    private final Map<Contender, List<Outage>> outages = new EnumMap<>(Contender.class);
-    private final Map<Contender, Long> needless = new EnumMap<>(Contender.class);
-    private final Map<Contender, Long> failedWrites = new EnumMap<>(Contender.class);
+    private final Map<SystemUnderTest, List<Outage>> outages = new EnumMap<>(SystemUnderTest.class);
+    private final Map<SystemUnderTest, Long> needless = new EnumMap<>(SystemUnderTest.class);
+    private final Map<SystemUnderTest, Long> failedWrites = new EnumMap<>(SystemUnderTest.class);
 
-    void add(Contender contender, Outage outage) {
+    void add(SystemUnderTest contender, Outage outage) {
         outages.computeIfAbsent(contender, _ -> new ArrayList<>()).add(outage);
     }
 
     /** Of some of the kills. */
-    void add(Contender contender, long needlessElections, long writesFailed) {
+    void add(SystemUnderTest contender, long needlessElections, long writesFailed) {
         needless.merge(contender, needlessElections, Long::sum);
         failedWrites.merge(contender, writesFailed, Long::sum);
     }
@@ -40,11 +40,12 @@ final class OutageComparison {
     }
 
     private boolean outageMet() {
-        return percentiles(Contender.TRIREME, Outage::untilWriteMillis).p99() < P99_MILLIS_LIMIT;
+        return percentiles(SystemUnderTest.TRIREME, Outage::untilWriteMillis).p99()
+                < P99_MILLIS_LIMIT;
     }
 
     private boolean electionsMet() {
-        return needless.get(Contender.TRIREME) == 0;
+        return needless.get(SystemUnderTest.TRIREME) == 0;
     }
 
     /** In Markdown, and below it each kill's outage. */
@@ -66,11 +67,11 @@ final class OutageComparison {
         table.append(
                 "| elections that no kill explains | %d | %d | | 0 | %s |%n"
                         .formatted(
-                                needless.get(Contender.ETCD),
-                                needless.get(Contender.TRIREME),
+                                needless.get(SystemUnderTest.ETCD),
+                                needless.get(SystemUnderTest.TRIREME),
                                 met(electionsMet())));
         table.append("\nEach kill, ms to the first write; in brackets, the largest gap:\n\n");
-        for (Contender contender : Contender.values()) {
+        for (SystemUnderTest contender : SystemUnderTest.values()) {
             table.append(
                     "- %s, %d kills, %d writes failed: %s%n"
                             .formatted(
@@ -87,8 +88,8 @@ final class OutageComparison {
     }
 
     private String row(String what, ToDoubleFunction<Outage> value, String goal, String met) {
-        var etcd = percentiles(Contender.ETCD, value);
-        var trireme = percentiles(Contender.TRIREME, value);
+        var etcd = percentiles(SystemUnderTest.ETCD, value);
+        var trireme = percentiles(SystemUnderTest.TRIREME, value);
         return String.format(
                 Locale.ROOT,
                 "| %s | %s | %s | %.2f× | %s | %s |%n",
@@ -100,11 +101,11 @@ final class OutageComparison {
                 met);
     }
 
-    private Percentiles percentiles(Contender contender, ToDoubleFunction<Outage> value) {
+    private Percentiles percentiles(SystemUnderTest contender, ToDoubleFunction<Outage> value) {
         return Percentiles.of(outages.getOrDefault(contender, List.of()), value);
     }
 
-    private String raw(Contender contender) {
+    private String raw(SystemUnderTest contender) {
         return outages.get(contender).stream()
                 .map(
                         one ->

@@ -10,7 +10,7 @@ import java.util.Set;
  * @param leader when it was last looked for; nothing is done to it
  */
 record RunningMembers(
-        Contender contender,
+        SystemUnderTest contender,
         MemberPlaces places,
         MemberProcesses processes,
         EtcdConnections connections,

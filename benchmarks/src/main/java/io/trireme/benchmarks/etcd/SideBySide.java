@@ -17,21 +17,21 @@ import java.util.Set;
  * Measures etcd and Trireme's store in alternating runs and prints a table for docs/benchmarks.md;
  * exit code 1 when a goal is missed. Arguments, all optional: {@code runs=} of each (5), {@code
  * seconds=} of each phase (10), {@code warmup=} seconds of load before the first (180), {@code of=}
- * which of the two ({@value Contender#ALL}), {@code phases=} which calls ({@value Phase#ALL}),
- * {@code folder=} on the disk to measure (the temporary one).
+ * which of the two ({@value SystemUnderTest#ALL}), {@code phases=} which calls ({@value
+ * Phase#ALL}), {@code folder=} on the disk to measure (the temporary one).
  */
 public final class SideBySide {
     private final PrintStream out;
     private final Duration warmUp;
     private final Duration length;
     private final Path parent;
-    private final Set<Contender> contenders;
+    private final Set<SystemUnderTest> contenders;
     private final Set<Phase> phases;
     private final Comparison comparison = new Comparison();
 
     private SideBySide(
             PrintStream out,
-            Set<Contender> contenders,
+            Set<SystemUnderTest> contenders,
             Set<Phase> phases,
             Duration warmUp,
             Duration length,
@@ -56,7 +56,7 @@ public final class SideBySide {
                                 "warmup",
                                 "180",
                                 "of",
-                                Contender.ALL,
+                                SystemUnderTest.ALL,
                                 "phases",
                                 Phase.ALL));
         int runs = given.count("runs");
@@ -65,7 +65,7 @@ public final class SideBySide {
         var sideBySide =
                 new SideBySide(
                         System.out,
-                        given.some("of", Contender.class),
+                        given.some("of", SystemUnderTest.class),
                         given.some("phases", Phase.class),
                         warmUp,
                         length,
@@ -84,7 +84,7 @@ public final class SideBySide {
                 parent,
                 Files.getFileStore(parent).type());
         for (int run = 1; run <= runs; run++) {
-            for (Contender contender : contenders) {
+            for (SystemUnderTest contender : contenders) {
                 run(contender, run);
             }
         }
@@ -95,7 +95,7 @@ public final class SideBySide {
         return comparison.allMet();
     }
 
-    private void run(Contender contender, int run) throws IOException, InterruptedException {
+    private void run(SystemUnderTest contender, int run) throws IOException, InterruptedException {
         RunFolder.use(
                 parent,
                 out,
@@ -108,7 +108,10 @@ public final class SideBySide {
     }
 
     private void measure(
-            Contender contender, int run, MemberProcesses processes, EtcdConnections connections)
+            SystemUnderTest contender,
+            int run,
+            MemberProcesses processes,
+            EtcdConnections connections)
             throws InterruptedException {
         String leader = connections.awaitLeader(processes, MemberProcesses.START_LIMIT);
         var load = new Load(connections, leader, length.dividedBy(5), length);
@@ -122,7 +125,7 @@ public final class SideBySide {
     }
 
     /** At once: a later phase that fails must not take this one with it. */
-    private void print(Contender contender, int run, Phase phase, PhaseResult result) {
+    private void print(SystemUnderTest contender, int run, Phase phase, PhaseResult result) {
         out.printf(
                 Locale.ROOT,
                 "%-8s %d  %-55s %5d clients %8.0f/s  p50 %.2f ms  p99 %.2f ms%s%s%n",

@@ -54,7 +54,7 @@ public final class SteadyLoad {
 
     private void run(MemberPlaces places, long quotaBytes, int count)
             throws IOException, InterruptedException {
-        try (var processes = MemberProcesses.start(Contender.TRIREME, places, quotaBytes);
+        try (var processes = MemberProcesses.start(SystemUnderTest.TRIREME, places, quotaBytes);
                 var connections = new EtcdConnections(places)) {
             String leader = connections.awaitLeader(processes, LIMIT);
             ClosedLoop.Call put =

@@ -17,7 +17,7 @@ final class ComparisonTest {
         return new PhaseResult(perSecond, p50, p99, 0, OptionalDouble.of(1));
     }
 
-    private void addAll(Contender contender, PhaseResult result) {
+    private void addAll(SystemUnderTest contender, PhaseResult result) {
         for (Phase phase : Phase.values()) {
             comparison.add(contender, phase, result);
         }
@@ -25,8 +25,8 @@ final class ComparisonTest {
 
     @Test
     void twiceTheThroughputWithLowerLatencyMeetsEveryGoal() {
-        addAll(Contender.ETCD, result(100, 2, 9));
-        addAll(Contender.TRIREME, result(200, 2, 8.9));
+        addAll(SystemUnderTest.ETCD, result(100, 2, 9));
+        addAll(SystemUnderTest.TRIREME, result(200, 2, 8.9));
         assertTrue(comparison.allMet());
         assertTrue(
                 comparison
@@ -63,8 +63,8 @@ final class ComparisonTest {
 
     @Test
     void whatOnlyOneWasMeasuredInIsNotCompared() {
-        addAll(Contender.ETCD, result(100, 2, 9));
-        comparison.add(Contender.TRIREME, Phase.PUT_1, result(100, 2, 9));
+        addAll(SystemUnderTest.ETCD, result(100, 2, 9));
+        comparison.add(SystemUnderTest.TRIREME, Phase.PUT_1, result(100, 2, 9));
         assertTrue(comparison.allMet());
         assertTrue(comparison.table().contains("| puts of 256 bytes | 1 | 100/s | 100/s |"));
         assertFalse(comparison.table().contains("| 64 |"));

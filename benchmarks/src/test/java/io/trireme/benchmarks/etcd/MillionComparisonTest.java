@@ -8,15 +8,15 @@ import org.junit.jupiter.api.Test;
 final class MillionComparisonTest {
     private final MillionComparison comparison = new MillionComparison();
 
-    private void addAll(Contender contender, double value) {
+    private void addAll(SystemUnderTest contender, double value) {
         for (MillionMeasure measure : MillionMeasure.values()) {
             comparison.add(contender, measure, value);
         }
     }
 
     private void addTwins() {
-        addAll(Contender.ETCD, 11);
-        addAll(Contender.TRIREME, 10);
+        addAll(SystemUnderTest.ETCD, 11);
+        addAll(SystemUnderTest.TRIREME, 10);
     }
 
     @Test
@@ -28,15 +28,15 @@ final class MillionComparisonTest {
     @Test
     void asMuchMemoryAsEtcdMissesAGoal() {
         addTwins();
-        comparison.add(Contender.TRIREME, MillionMeasure.RSS, 11);
+        comparison.add(SystemUnderTest.TRIREME, MillionMeasure.RSS, 11);
         assertFalse(comparison.allMet());
     }
 
     @Test
     void aPutMayTakeTwiceItsOwnQuietValueWhateverEtcdTakes() {
         addTwins();
-        comparison.add(Contender.ETCD, MillionMeasure.PUT_INSTALL, 1_000);
-        comparison.add(Contender.TRIREME, MillionMeasure.PUT_INSTALL, 20);
+        comparison.add(SystemUnderTest.ETCD, MillionMeasure.PUT_INSTALL, 1_000);
+        comparison.add(SystemUnderTest.TRIREME, MillionMeasure.PUT_INSTALL, 20);
         assertTrue(comparison.allMet());
         assertTrue(
                 comparison
@@ -44,14 +44,14 @@ final class MillionComparisonTest {
                         .contains(
                                 "| put p99 while a member is installed | 1,000 ms (90.9× quiet)"
                                         + " | 20.0 ms (2.0× quiet) | 0.02× | ≤ 2× quiet | yes |"));
-        comparison.add(Contender.TRIREME, MillionMeasure.PUT_INSTALL, 20.1);
+        comparison.add(SystemUnderTest.TRIREME, MillionMeasure.PUT_INSTALL, 20.1);
         assertFalse(comparison.allMet());
         assertTrue(comparison.table().contains("| ≤ 2× quiet | **no** |"));
     }
 
     @Test
     void whatWasNotMeasuredMissesItsGoalAndIsInTheTable() {
-        addAll(Contender.ETCD, 1);
+        addAll(SystemUnderTest.ETCD, 1);
         assertFalse(comparison.allMet());
         assertTrue(
                 comparison

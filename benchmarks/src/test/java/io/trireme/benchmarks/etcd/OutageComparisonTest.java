@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class OutageComparisonTest {
     private final OutageComparison comparison = new OutageComparison();
 
-    private void add(Contender contender, double... untilWriteMillis) {
+    private void add(SystemUnderTest contender, double... untilWriteMillis) {
         for (double millis : untilWriteMillis) {
             comparison.add(contender, new Outage(millis, millis + 5));
         }
@@ -17,36 +17,36 @@ final class OutageComparisonTest {
 
     @Test
     void aSecondIsTooLong() {
-        add(Contender.TRIREME, 300, 999);
-        comparison.add(Contender.TRIREME, 0, 0);
+        add(SystemUnderTest.TRIREME, 300, 999);
+        comparison.add(SystemUnderTest.TRIREME, 0, 0);
         assertTrue(comparison.allMet());
-        add(Contender.TRIREME, 1_000);
+        add(SystemUnderTest.TRIREME, 1_000);
         assertFalse(comparison.allMet());
     }
 
     @Test
     void oneNeedlessElectionInAnyBlockIsTooMuch() {
-        add(Contender.TRIREME, 300);
-        comparison.add(Contender.TRIREME, 1, 0);
-        comparison.add(Contender.TRIREME, 0, 0);
+        add(SystemUnderTest.TRIREME, 300);
+        comparison.add(SystemUnderTest.TRIREME, 1, 0);
+        comparison.add(SystemUnderTest.TRIREME, 0, 0);
         assertFalse(comparison.allMet());
     }
 
     @Test
     void whatEtcdDoesIsNoGoal() {
-        add(Contender.ETCD, 5_000);
-        comparison.add(Contender.ETCD, 3, 0);
-        add(Contender.TRIREME, 300);
-        comparison.add(Contender.TRIREME, 0, 0);
+        add(SystemUnderTest.ETCD, 5_000);
+        comparison.add(SystemUnderTest.ETCD, 3, 0);
+        add(SystemUnderTest.TRIREME, 300);
+        comparison.add(SystemUnderTest.TRIREME, 0, 0);
         assertTrue(comparison.allMet());
     }
 
     @Test
     void theTableHasBothAndEachKill() {
-        add(Contender.ETCD, 1_000, 2_000);
-        comparison.add(Contender.ETCD, 1, 0);
-        add(Contender.TRIREME, 250, 300);
-        comparison.add(Contender.TRIREME, 0, 2);
+        add(SystemUnderTest.ETCD, 1_000, 2_000);
+        comparison.add(SystemUnderTest.ETCD, 1, 0);
+        add(SystemUnderTest.TRIREME, 250, 300);
+        comparison.add(SystemUnderTest.TRIREME, 0, 2);
         assertEquals(
                 """
                 | what | etcd p50, p99, max | Trireme p50, p99, max | p50 ratio | goal | met |

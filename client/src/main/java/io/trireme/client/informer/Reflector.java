@@ -45,7 +45,7 @@ final class Reflector<T extends HasMetadata> {
     private final String name;
     private final ResourceClient<T> client;
     private final InformerOptions options;
-    private final Intake<T> intake;
+    private final ObjectTransform<T> intake;
     private final DeltaQueue<T> queue;
     private final FirstReads firstReads;
     private final ReflectorBackoff backoff;
@@ -62,7 +62,7 @@ final class Reflector<T extends HasMetadata> {
     Reflector(
             ResourceClient<T> client,
             InformerOptions options,
-            Intake<T> intake,
+            ObjectTransform<T> intake,
             DeltaQueue<T> queue,
             FirstReads firstReads,
             ReflectorBackoff backoff,

@@ -126,7 +126,7 @@ public final class SharedInformers implements AutoCloseable {
         var resource = client.resource(type);
         @SuppressWarnings("unchecked") // The key's type is the consumer's.
         var drop = (Consumer<T>) drops.getOrDefault(type, _ -> {});
-        var intake = new Intake<>(drop);
+        var intake = new ObjectTransform<>(drop);
         var queue = new DeltaQueue<T>();
         String name = resource.type().toString();
         return new Running<>(

@@ -45,7 +45,7 @@ class ReflectorTest {
         return new Reflector<>(
                 client.resource(ConfigMap.class),
                 InformerOptions.ALL,
-                new Intake<>(_ -> {}),
+                new ObjectTransform<>(_ -> {}),
                 queue,
                 new FirstReads(),
                 new ReflectorBackoff("configmaps", random, metrics, sleep),

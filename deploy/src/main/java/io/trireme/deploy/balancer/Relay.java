@@ -19,7 +19,7 @@ final class Relay {
 
     private final Socket client;
     private final Socket server;
-    private final Conversation conversation = new Conversation(System.nanoTime());
+    private final InFlightTracker conversation = new InFlightTracker(System.nanoTime());
 
     Relay(Socket client, Socket server) {
         this.client = client;

@@ -4,7 +4,7 @@
  * that ends it; each backend has one that probes {@code /readyz}. A backend whose {@link
  * io.trireme.deploy.balancer.Health} is worse than another's gets no new connection, and loses
  * those it has, so that a client whose server hangs finds the other one: each as soon as its client
- * loses no answer by it ({@link io.trireme.deploy.balancer.Conversation}). While all are equally
+ * loses no answer by it ({@link io.trireme.deploy.balancer.InFlightTracker}). While all are equally
  * bad they keep what they have.
  */
 package io.trireme.deploy.balancer;

@@ -29,9 +29,9 @@ public final class Roles implements AutoCloseable {
 
     private final ControllerManager controllers;
     private final Scheduler scheduler;
-    private final Spread spread;
+    private final LeaderRebalancer spread;
 
-    private Roles(ControllerManager controllers, Scheduler scheduler, Spread spread) {
+    private Roles(ControllerManager controllers, Scheduler scheduler, LeaderRebalancer spread) {
         this.controllers = controllers;
         this.scheduler = scheduler;
         this.spread = spread;
@@ -88,7 +88,7 @@ public final class Roles implements AutoCloseable {
                             random,
                             metrics);
             var spread =
-                    new Spread(
+                    new LeaderRebalancer(
                             byPreference(parts, controllers, scheduler),
                             () -> parts.members().all().size() < 2);
             spread.start();
@@ -99,7 +99,7 @@ public final class Roles implements AutoCloseable {
         }
     }
 
-    private static List<Spread.Role> byPreference(
+    private static List<LeaderRebalancer.Role> byPreference(
             Parts parts, ControllerManager controllers, Scheduler scheduler) {
         var first =
                 role(
@@ -112,8 +112,8 @@ public final class Roles implements AutoCloseable {
         return prefersSecond ? List.of(second, first) : List.of(first, second);
     }
 
-    private static Spread.Role role(String name, BooleanSupplier leads, Runnable resign) {
-        return new Spread.Role() {
+    private static LeaderRebalancer.Role role(String name, BooleanSupplier leads, Runnable resign) {
+        return new LeaderRebalancer.Role() {
             @Override
             public String name() {
                 return name;

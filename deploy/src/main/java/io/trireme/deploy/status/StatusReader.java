@@ -2,7 +2,7 @@ package io.trireme.deploy.status;
 
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.status.Census.Server;
+import io.trireme.deploy.status.ServerDiscovery.Server;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 import io.trireme.deploy.status.ServerStatus.Raft;
 
@@ -26,10 +26,10 @@ import javax.net.ssl.SSLContext;
  * apart from a process that is not there.
  */
 public final class StatusReader implements AutoCloseable {
-    private final Census census;
+    private final ServerDiscovery census;
     private final StatusClient client;
 
-    private StatusReader(Census census, StatusClient client) {
+    private StatusReader(ServerDiscovery census, StatusClient client) {
         this.census = census;
         this.client = client;
     }
@@ -40,7 +40,7 @@ public final class StatusReader implements AutoCloseable {
      * @param tls the administrator's
      */
     public static StatusReader of(LocalCluster cluster, SSLContext tls) {
-        return new StatusReader(Census.of(cluster), new StatusClient(tls));
+        return new StatusReader(ServerDiscovery.of(cluster), new StatusClient(tls));
     }
 
     /**
@@ -50,7 +50,7 @@ public final class StatusReader implements AutoCloseable {
      */
     public static StatusReader of(ServerConfig config, SSLContext tls) {
         var client = new StatusClient(tls);
-        return new StatusReader(Census.of(config, client), client);
+        return new StatusReader(ServerDiscovery.of(config, client), client);
     }
 
     public ClusterStatus read() throws IOException, InterruptedException {

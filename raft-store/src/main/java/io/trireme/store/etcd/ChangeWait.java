@@ -17,12 +17,12 @@ import java.util.function.Predicate;
  * Lets a call wait on its own thread until keys change. When its client is gone or out of time, or
  * the door ends the call, the wait ends with the error that says so.
  */
-final class ChangeWait implements LastingCalls.LastingCall, AutoCloseable {
+final class ChangeWait implements LongRunningCalls.LastingCall, AutoCloseable {
     /** A century. */
     static final Duration FOREVER = Duration.ofDays(36_500);
 
     private final Store store;
-    private final LastingCalls calls;
+    private final LongRunningCalls calls;
     private final Context call = Context.current();
 
     /** gRPC runs this at once, though the call's own thread is busy here. */
@@ -35,13 +35,13 @@ final class ChangeWait implements LastingCalls.LastingCall, AutoCloseable {
     /** What is waited with, or null; guarded by this. */
     private Watch watch;
 
-    private ChangeWait(Store store, LastingCalls calls) {
+    private ChangeWait(Store store, LongRunningCalls calls) {
         this.store = store;
         this.calls = calls;
     }
 
     /** Of the call of this thread. */
-    static ChangeWait open(Store store, LastingCalls calls) {
+    static ChangeWait open(Store store, LongRunningCalls calls) {
         var wait = new ChangeWait(store, calls);
         calls.add(wait);
         wait.call.addListener(wait.gone, Runnable::run);

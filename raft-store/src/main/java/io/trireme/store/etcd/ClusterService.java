@@ -31,13 +31,13 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final Store store;
     private final Headers headers;
     private final Map<String, String> clientUrls;
-    private final LastingCalls calls;
+    private final LongRunningCalls calls;
 
     /**
      * @param clientUrls by member, of those that the group was made with
      */
     ClusterService(
-            Store store, Headers headers, Map<String, String> clientUrls, LastingCalls calls) {
+            Store store, Headers headers, Map<String, String> clientUrls, LongRunningCalls calls) {
         this.store = store;
         this.headers = headers;
         this.clientUrls = clientUrls;

@@ -16,7 +16,7 @@ final class DoorServices {
     private final Headers headers;
     private final Tokens tokens;
     private final Access access;
-    private final LastingCalls calls = new LastingCalls();
+    private final LongRunningCalls calls = new LongRunningCalls();
 
     DoorServices(EtcdConfig config, Store store, InstantSource clock, LongSupplier nanoTime) {
         this.store = store;
@@ -29,7 +29,7 @@ final class DoorServices {
 
     List<BindableService> services() {
         var checks = new RequestChecks(config.limits());
-        var contests = new Contests(store, access, calls);
+        var contests = new EtcdMutexes(store, access, calls);
         return List.of(
                 new KvService(store, access, headers, checks, calls),
                 new WatchService(store, headers, config.limits(), access, calls),
@@ -52,7 +52,7 @@ final class DoorServices {
                 new Credentials.Reader());
     }
 
-    LastingCalls lastingCalls() {
+    LongRunningCalls lastingCalls() {
         return calls;
     }
 }

@@ -20,11 +20,11 @@ import java.util.Optional;
 
 /** Elections by name, of leaders who may say something of themselves. */
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
-    private final Contests contests;
+    private final EtcdMutexes contests;
     private final Headers headers;
     private final RequestChecks checks;
 
-    ElectionService(Contests contests, Headers headers, RequestChecks checks) {
+    ElectionService(EtcdMutexes contests, Headers headers, RequestChecks checks) {
         this.contests = contests;
         this.headers = headers;
         this.checks = checks;
@@ -38,9 +38,9 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 () -> {
                     checks.requireSize(request);
                     Bytes proposal = KeyValues.bytes(request.getValue());
-                    Contender.Won won =
+                    MutexWaiter.Won won =
                             contests.contend(
-                                    Contest.of(Contest.Kind.ELECTION, request.getName()),
+                                    EtcdMutex.of(EtcdMutex.Kind.ELECTION, request.getName()),
                                     new LeaseId(request.getLease()),
                                     Optional.of(proposal));
                     return CampaignResponse.newBuilder()
@@ -88,7 +88,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     private static ContestKey leader(boolean given, LeaderKey leader) {
         if (!given) {
-            throw ContestErrors.leaderMissing();
+            throw MutexErrors.leaderMissing();
         }
         RequestChecks.requireKey(leader.getKey());
         return new ContestKey(KeyValues.bytes(leader.getKey()), leader.getRev());
@@ -99,11 +99,11 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         Calls.answer(
                 caller,
                 () -> {
-                    Contest election = Contest.of(Contest.Kind.ELECTION, request.getName());
+                    EtcdMutex election = EtcdMutex.of(EtcdMutex.Kind.ELECTION, request.getName());
                     RangeOutcome.Found found =
                             Ranges.found(contests.access().range(election.holder()));
                     if (found.entries().isEmpty()) {
-                        throw ContestErrors.noLeader();
+                        throw MutexErrors.noLeader();
                     }
                     return LeaderStream.response(headers, found);
                 });
@@ -112,7 +112,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
         try {
-            Contest election = Contest.of(Contest.Kind.ELECTION, request.getName());
+            EtcdMutex election = EtcdMutex.of(EtcdMutex.Kind.ELECTION, request.getName());
             LeaderStream.serve(contests, headers, election, observer);
         } catch (RuntimeException e) {
             observer.onError(Calls.error(e));

@@ -33,15 +33,15 @@ public final class EtcdServer implements AutoCloseable {
 
     private final Server server;
     private final ExecutorService calls;
-    private final LastingCalls lasting;
-    private final LeaderVigil vigil;
+    private final LongRunningCalls lasting;
+    private final RequireLeaderMonitor vigil;
     private final CallMetrics metrics;
 
     private EtcdServer(
             Server server,
             ExecutorService calls,
-            LastingCalls lasting,
-            LeaderVigil vigil,
+            LongRunningCalls lasting,
+            RequireLeaderMonitor vigil,
             CallMetrics metrics) {
         this.server = server;
         this.calls = calls;
@@ -82,7 +82,7 @@ public final class EtcdServer implements AutoCloseable {
             door.interceptors().forEach(builder::intercept);
             Server server = builder.build().start();
             LOG.atInfo().addKeyValue("address", server.getListenSockets()).log("etcd door opened");
-            var vigil = LeaderVigil.start(store, door.lastingCalls()::leaderLost);
+            var vigil = RequireLeaderMonitor.start(store, door.lastingCalls()::leaderLost);
             return new EtcdServer(server, calls, door.lastingCalls(), vigil, metrics);
         } catch (IOException e) {
             calls.close();

@@ -25,10 +25,14 @@ final class KvService extends KVGrpc.KVImplBase {
     private final Access access;
     private final Headers headers;
     private final RequestChecks checks;
-    private final LastingCalls calls;
+    private final LongRunningCalls calls;
 
     KvService(
-            Store store, Access access, Headers headers, RequestChecks checks, LastingCalls calls) {
+            Store store,
+            Access access,
+            Headers headers,
+            RequestChecks checks,
+            LongRunningCalls calls) {
         this.store = store;
         this.access = access;
         this.headers = headers;

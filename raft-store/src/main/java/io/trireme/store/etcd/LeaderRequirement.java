@@ -10,7 +10,7 @@ import io.trireme.store.Store;
 
 /**
  * Refuses a call that says it wants a leader while this member knows none. A stream of watches that
- * said so is ended by {@link LeaderVigil} when the leader is lost later.
+ * said so is ended by {@link RequireLeaderMonitor} when the leader is lost later.
  */
 final class LeaderRequirement implements ServerInterceptor {
     private static final Metadata.Key<String> HAS_LEADER =

@@ -23,19 +23,19 @@ import java.util.function.Predicate;
  * change as long as the observer reads, and ends when they do not.
  */
 final class LeaderStream {
-    private final Contests contests;
+    private final EtcdMutexes contests;
     private final Caller caller;
     private final Headers headers;
-    private final Contest election;
+    private final EtcdMutex election;
     private final ServerCallStreamObserver<LeaderResponse> observer;
 
     /** The election as it was last looked at, or null. */
     private Found seen;
 
     private LeaderStream(
-            Contests contests,
+            EtcdMutexes contests,
             Headers headers,
-            Contest election,
+            EtcdMutex election,
             StreamObserver<LeaderResponse> observer) {
         this.contests = contests;
         this.caller = contests.access().caller();
@@ -46,9 +46,9 @@ final class LeaderStream {
 
     /** Must be called before the method that opens the stream returns. */
     static void serve(
-            Contests contests,
+            EtcdMutexes contests,
             Headers headers,
-            Contest election,
+            EtcdMutex election,
             StreamObserver<LeaderResponse> observer) {
         var stream = new LeaderStream(contests, headers, election, observer);
         stream.observer.setOnReadyHandler(stream::send);

@@ -15,11 +15,11 @@ import java.util.Optional;
 
 /** Locks by name. */
 final class LockService extends LockGrpc.LockImplBase {
-    private final Contests contests;
+    private final EtcdMutexes contests;
     private final Headers headers;
     private final RequestChecks checks;
 
-    LockService(Contests contests, Headers headers, RequestChecks checks) {
+    LockService(EtcdMutexes contests, Headers headers, RequestChecks checks) {
         this.contests = contests;
         this.headers = headers;
         this.checks = checks;
@@ -31,9 +31,9 @@ final class LockService extends LockGrpc.LockImplBase {
                 caller,
                 () -> {
                     checks.requireSize(request);
-                    Contender.Won won =
+                    MutexWaiter.Won won =
                             contests.contend(
-                                    Contest.of(Contest.Kind.LOCK, request.getName()),
+                                    EtcdMutex.of(EtcdMutex.Kind.LOCK, request.getName()),
                                     new LeaseId(request.getLease()),
                                     Optional.empty());
                     return LockResponse.newBuilder()

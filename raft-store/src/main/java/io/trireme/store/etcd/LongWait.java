@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * Lets a call wait on its own thread for something that takes its time. The thread is interrupted
  * when the call's client is gone or out of time, or the door ends the call.
  */
-final class LongWait implements LastingCalls.LastingCall {
+final class LongWait implements LongRunningCalls.LastingCall {
     private final Thread thread = Thread.currentThread();
 
     /** Why the call must end, or null; guarded by this. */
@@ -28,7 +28,7 @@ final class LongWait implements LastingCalls.LastingCall {
      * @param action fails with a {@link StoreException} when it is interrupted
      * @throws StatusRuntimeException if the call must end before
      */
-    static <T> T call(LastingCalls calls, Supplier<T> action) {
+    static <T> T call(LongRunningCalls calls, Supplier<T> action) {
         var wait = new LongWait();
         Context.CancellationListener gone =
                 context -> wait.end(Contexts.statusFromCancelled(context).asRuntimeException());
@@ -46,7 +46,7 @@ final class LongWait implements LastingCalls.LastingCall {
         }
     }
 
-    static void run(LastingCalls calls, Runnable action) {
+    static void run(LongRunningCalls calls, Runnable action) {
         call(
                 calls,
                 () -> {

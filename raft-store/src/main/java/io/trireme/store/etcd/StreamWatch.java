@@ -13,7 +13,7 @@ final class StreamWatch {
     /** Nothing depends on it: a poll ends by itself when there is something. */
     private static final Duration POLL_MAX = Duration.ofMinutes(10);
 
-    private final WatchTerms terms;
+    private final EtcdWatchOptions terms;
     private final WatchRight right;
     private final Watch watch;
     private final WatchStream stream;
@@ -30,7 +30,7 @@ final class StreamWatch {
      * @param progress the revision before the watch's first
      */
     StreamWatch(
-            WatchTerms terms,
+            EtcdWatchOptions terms,
             WatchRight right,
             Watch watch,
             Revision progress,

@@ -14,7 +14,7 @@ import java.util.List;
  * revision is too large, it comes in fragments if the client allows it, else in one large response.
  */
 final class WatchResponses {
-    private final WatchTerms terms;
+    private final EtcdWatchOptions terms;
     private final Headers headers;
     private final int bytesMax;
     private final List<WatchResponse> responses = new ArrayList<>();
@@ -22,7 +22,7 @@ final class WatchResponses {
     private long openBytes;
     private Revision last = Revision.ZERO;
 
-    private WatchResponses(WatchTerms terms, Headers headers, int bytesMax) {
+    private WatchResponses(EtcdWatchOptions terms, Headers headers, int bytesMax) {
         this.terms = terms;
         this.headers = headers;
         this.bytesMax = bytesMax;
@@ -36,7 +36,7 @@ final class WatchResponses {
      * @param progress every change up to this revision is in the events
      */
     static List<WatchResponse> of(
-            WatchTerms terms,
+            EtcdWatchOptions terms,
             List<WatchEvent> events,
             Revision progress,
             Headers headers,

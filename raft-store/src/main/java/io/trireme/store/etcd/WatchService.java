@@ -12,10 +12,14 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     private final Headers headers;
     private final EtcdLimits limits;
     private final Access access;
-    private final LastingCalls calls;
+    private final LongRunningCalls calls;
 
     WatchService(
-            Store store, Headers headers, EtcdLimits limits, Access access, LastingCalls calls) {
+            Store store,
+            Headers headers,
+            EtcdLimits limits,
+            Access access,
+            LongRunningCalls calls) {
         this.store = store;
         this.headers = headers;
         this.limits = limits;

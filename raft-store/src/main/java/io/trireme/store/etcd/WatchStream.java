@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * cannot send it has not taken from the store either, but for one batch. The lock guards the
  * stream, which takes one response at a time, and the watches' progress.
  */
-final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.LastingCall {
+final class WatchStream implements StreamObserver<WatchRequest>, LongRunningCalls.LastingCall {
     /** Of a response that is about no one watch, or none that exists. */
     private static final long NO_WATCH = -1;
 
@@ -39,7 +39,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.La
     private final EtcdLimits limits;
     private final Access access;
     private final ServerCallStreamObserver<WatchResponse> responses;
-    private final LastingCalls calls;
+    private final LongRunningCalls calls;
     private final PacedCall pace;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition readyOrEnded = lock.newCondition();
@@ -62,7 +62,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.La
             EtcdLimits limits,
             Access access,
             StreamObserver<WatchResponse> responses,
-            LastingCalls calls) {
+            LongRunningCalls calls) {
         this.store = store;
         this.headers = headers;
         this.limits = limits;
@@ -100,7 +100,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.La
     }
 
     private void create(WatchCreateRequest request) {
-        KeyRange range = WatchTerms.range(request);
+        KeyRange range = EtcdWatchOptions.range(request);
         WatchRight right = WatchRight.ofThisCall(access, range);
         Optional<String> denied = right.refusal();
         StoreStatus status = store.status();
@@ -125,7 +125,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, LastingCalls.La
                             : new Revision(Math.max(1, request.getStartRevision()));
             var watch =
                     new StreamWatch(
-                            WatchTerms.of(request, id),
+                            EtcdWatchOptions.of(request, id),
                             right,
                             store.watch(range, from),
                             new Revision(from.value() - 1),

@@ -18,8 +18,8 @@
  * batch of changes comes as several responses, whole revisions each; a snapshot is a backup in
  * Trireme's own format, not etcd's database.
  *
- * <p>Locks and elections ({@link io.trireme.store.etcd.Contests}) are keys like all others; a call
- * that waits for its turn has one watch and no other thread than its own.
+ * <p>Locks and elections ({@link io.trireme.store.etcd.EtcdMutexes}) are keys like all others; a
+ * call that waits for its turn has one watch and no other thread than its own.
  *
  * <p>This package alone imports gRPC and the generated messages of {@code
  * io.trireme.store.etcd.wire}.

@@ -90,7 +90,7 @@ public final class RatisStore implements Store {
     private final Rounds loneLeader;
     private final Rounds expiry;
     private final Rounds space;
-    private final Participation participation;
+    private final MemberBootstrap participation;
     private final Rounds unaskedStop;
     private final Timer commits;
     private final Timer reads;
@@ -178,17 +178,18 @@ public final class RatisStore implements Store {
         this.leases = times;
         this.auth = new ReplicatedAuth(users, this::awaitLinearizable, this::propose, times::fresh);
         Leadership leadership = member.leadership();
-        this.loneLeader = LoneLeader.watch(config, leadership, this::onFault);
+        this.loneLeader = CheckQuorum.watch(config, leadership, this::onFault);
         this.expiry =
                 LeaseExpiry.start(
                         config.self(), clock, leadership::leads, proposer::propose, this::onFault);
         this.space =
                 SpaceWatch.start(config, rows, leadership::leads, proposer::propose, this::onFault);
-        this.participation = Participation.start(config, member, proposer::propose, this::onFault);
+        this.participation =
+                MemberBootstrap.start(config, member, proposer::propose, this::onFault);
         this.commits = registry.timer("store.commit");
         this.reads = registry.timer("store.read.barrier");
         this.unaskedStop =
-                UnaskedStop.watch(
+                RatisShutdownMonitor.watch(
                         config.self(),
                         () -> status().role() == StoreStatus.Role.STOPPED,
                         this::onFault);

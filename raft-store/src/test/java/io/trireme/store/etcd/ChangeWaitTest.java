@@ -25,7 +25,7 @@ class ChangeWaitTest {
     }
 
     private Optional<Revision> next(Duration limit) {
-        try (var wait = ChangeWait.open(store, new LastingCalls())) {
+        try (var wait = ChangeWait.open(store, new LongRunningCalls())) {
             return wait.next(
                     KeyRange.prefix(Bytes.EMPTY),
                     Revision.INITIAL.next(),

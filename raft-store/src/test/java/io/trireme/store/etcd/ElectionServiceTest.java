@@ -36,7 +36,7 @@ class ElectionServiceTest {
     private final InMemoryDoor door = new InMemoryDoor();
     private final ElectionGrpc.ElectionBlockingStub elections =
             ElectionGrpc.newBlockingStub(door.channel());
-    private final ContestLine line = new ContestLine(door.store(), "e");
+    private final MutexQueue line = new MutexQueue(door.store(), "e");
 
     @BeforeEach
     void grantLeases() {

@@ -25,7 +25,7 @@ final class InMemoryDoor implements AutoCloseable {
     private final InMemoryStore store = new InMemoryStore();
     private final HinderedStore hindered = new HinderedStore(store);
     private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
-    private final LastingCalls lasting;
+    private final LongRunningCalls lasting;
     private final Server server;
     private final ManagedChannel channel;
 

@@ -303,7 +303,7 @@ class JetcdIT {
                 "/lock/" + Long.toHexString(first),
                 get(locks.lock(bytes("/lock"), first)).getKey().toString(UTF_8));
         var next = locks.lock(bytes("/lock"), second);
-        var line = new ContestLine(group.store(group.leader()), "/lock");
+        var line = new MutexQueue(group.store(group.leader()), "/lock");
         line.awaitLength(2);
         try (Client gone = group.jetcd().build()) {
             var _ = gone.getLockClient().lock(bytes("/lock"), 0);

@@ -80,7 +80,7 @@ class LeaderRequirementIT {
         store.commit(Transaction.put(Bytes.utf8("l/7"), Bytes.EMPTY));
         var request = LockRequest.newBuilder().setName(ByteString.copyFromUtf8("l")).build();
         var call = LockGrpc.newFutureStub(channel).withInterceptors(hasLeader()).lock(request);
-        new ContestLine(store, "l").awaitLength(2);
+        new MutexQueue(store, "l").awaitLength(2);
         return call;
     }
 

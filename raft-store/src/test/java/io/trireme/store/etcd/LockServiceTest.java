@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 class LockServiceTest {
     private final InMemoryDoor door = new InMemoryDoor();
     private final LockGrpc.LockFutureStub locks = LockGrpc.newFutureStub(door.channel());
-    private final ContestLine line = new ContestLine(door.store(), "l");
+    private final MutexQueue line = new MutexQueue(door.store(), "l");
 
     @BeforeEach
     void grantLeases() {

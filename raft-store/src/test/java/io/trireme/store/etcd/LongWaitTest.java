@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 @Timeout(60)
 class LongWaitTest {
-    private final LastingCalls calls = new LastingCalls();
+    private final LongRunningCalls calls = new LongRunningCalls();
     private final CountDownLatch waits = new CountDownLatch(1);
 
     /** As a store that never gets done. */

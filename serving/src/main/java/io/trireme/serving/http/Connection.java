@@ -16,7 +16,7 @@ import java.time.Duration;
  */
 final class Connection extends ChannelInboundHandlerAdapter {
     private final Peer peer;
-    private final LifeSigns lifeSigns;
+    private final DeadPeerDetection lifeSigns;
     private final Duration idleMax;
     private ChannelHandlerContext context;
     private int requests;
@@ -24,7 +24,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Runs while the connection is open and has no request. */
     private LoopDeadline idleDeadline;
 
-    Connection(Peer peer, LifeSigns lifeSigns, Duration idleMax) {
+    Connection(Peer peer, DeadPeerDetection lifeSigns, Duration idleMax) {
         this.peer = peer;
         this.lifeSigns = lifeSigns;
         this.idleMax = idleMax;
@@ -34,7 +34,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return peer;
     }
 
-    LifeSigns lifeSigns() {
+    DeadPeerDetection lifeSigns() {
         return lifeSigns;
     }
 

@@ -63,7 +63,7 @@ final class Handshake extends ApplicationProtocolNegotiationHandler {
 
     @Override
     protected void configurePipeline(ChannelHandlerContext ctx, String protocol) {
-        var signs = LifeSigns.demand(ctx.channel(), parts.limits().keepAlive());
+        var signs = DeadPeerDetection.demand(ctx.channel(), parts.limits().keepAlive());
         var connection = new Connection(Peer.of(ctx.channel()), signs, parts.limits().idleMax());
         if (protocol.equals(ApplicationProtocolNames.HTTP_2)) {
             serveHttp2(ctx, connection);

@@ -8,18 +8,18 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * What happens on an event loop if something else has not happened in time. It is the client's time
- * that is measured: the loop's own lateness does not count ({@link Patience}), and what had come
- * when the time was over is read first. Used by the event loop alone.
+ * that is measured: the loop's own lateness does not count ({@link PauseAwareTimeout}), and what
+ * had come when the time was over is read first. Used by the event loop alone.
  */
 final class LoopDeadline {
     private final EventExecutor loop;
-    private final Patience patience;
+    private final PauseAwareTimeout patience;
     private final Runnable action;
     private ScheduledFuture<?> timer;
 
     private LoopDeadline(EventExecutor loop, Duration limit, Runnable action) {
         this.loop = loop;
-        this.patience = new Patience(limit);
+        this.patience = new PauseAwareTimeout(limit);
         this.action = action;
     }
 

@@ -252,7 +252,7 @@ final class ReplyChannel {
     }
 
     private synchronized void awaitRoom(int bytes) throws IOException {
-        var patience = new Patience(stallMax);
+        var patience = new PauseAwareTimeout(stallMax);
         try {
             while (mustWait(bytes)) {
                 progress = false;

@@ -57,7 +57,7 @@ final class LoopDeadlineTest {
     }
 
     private Connection connect() {
-        var signs = LifeSigns.demand(channel, KeepAlive.DEFAULT);
+        var signs = DeadPeerDetection.demand(channel, KeepAlive.DEFAULT);
         var connection = new Connection(new Peer("a", Optional.empty()), signs, LIMIT);
         channel.pipeline().addLast(connection);
         return connection;

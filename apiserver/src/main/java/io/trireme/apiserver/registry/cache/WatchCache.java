@@ -31,7 +31,7 @@ public final class WatchCache {
     private final Waiters waiters = new Waiters(lock);
     private boolean closed;
 
-    private final Crowds crowds = new Crowds();
+    private final WatchBatcher crowds = new WatchBatcher();
     private final CacheMemory memory;
 
     /**
@@ -176,7 +176,7 @@ public final class WatchCache {
         }
     }
 
-    Crowds crowds() {
+    WatchBatcher crowds() {
         return crowds;
     }
 

@@ -15,7 +15,7 @@ public final class WatchCursor implements AutoCloseable {
     private final Scope scope;
     private final Revision after;
     private long next;
-    private Optional<Crowds.Crowd> crowd = Optional.empty();
+    private Optional<WatchBatcher.Crowd> crowd = Optional.empty();
     private long pauseEndNanos = System.nanoTime();
 
     WatchCursor(WatchCache cache, Scope scope, long next, Revision after) {

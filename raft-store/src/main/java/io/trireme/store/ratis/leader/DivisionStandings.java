@@ -41,12 +41,12 @@ public final class DivisionStandings implements Standings {
     }
 
     @Override
-    public Standing own() throws IOException {
-        return Standing.of(own.get());
+    public ReadIndexResponse own() throws IOException {
+        return ReadIndexResponse.of(own.get());
     }
 
     @Override
-    public CompletableFuture<Standing> ask(String member) {
+    public CompletableFuture<ReadIndexResponse> ask(String member) {
         var peer = RaftPeerId.valueOf(member);
         try {
             return peers.begin(
@@ -54,7 +54,7 @@ public final class DivisionStandings implements Standings {
                             Calls.STANDING,
                             own.requestHead(own.server().getId(), peer),
                             limit)
-                    .thenApply(Standing::decode);
+                    .thenApply(ReadIndexResponse::decode);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -62,7 +62,7 @@ public final class DivisionStandings implements Standings {
 
     /** What another member gets that asks. A leader sees to it that the asker can read so far. */
     public static Bytes answer(RaftServer.Division division, Followers followers) {
-        Standing standing = Standing.of(division);
+        ReadIndexResponse standing = ReadIndexResponse.of(division);
         if (standing.leads()) {
             followers.announceRead(standing.committed());
         }

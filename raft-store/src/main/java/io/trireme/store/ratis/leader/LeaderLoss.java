@@ -38,7 +38,7 @@ public final class LeaderLoss {
 
     private static final int CONNECT_MILLIS = 200;
 
-    /** The members stand for election one after the other ({@link Rivals}). */
+    /** The members stand for election one after the other ({@link CandidateOrder}). */
     private static final long TURN_MILLIS = 150;
 
     /** An election that has no winner after so long is taken to have failed. */
@@ -78,7 +78,7 @@ public final class LeaderLoss {
             if (peer != null
                     && stands(now.isFollower(), now.getLeaderId(), leader)
                     && refuses(NetUtils.createSocketAddr(peer.getAddress()), seen)) {
-                int turn = new Rivals(own).ahead(leader);
+                int turn = new CandidateOrder(own).ahead(leader);
                 signal.await(seen, TimeUnit.MILLISECONDS.toNanos(TURN_MILLIS * turn));
                 elect(leader);
                 retry(leader);
@@ -107,7 +107,7 @@ public final class LeaderLoss {
                 return;
             }
             signal.await(seen, TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
-            if (mayRetry(division, lost) && new Rivals(own).ahead(lost) == 0) {
+            if (mayRetry(division, lost) && new CandidateOrder(own).ahead(lost) == 0) {
                 synchronized (division) {
                     if (mayRetry(division, lost)) {
                         RatisInternals.timeOut(division);

@@ -20,8 +20,9 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Finds how much of the log a linearizable read must see, without writing to it: the members say
- * how they stand, and {@link Standing#readIndex} judges. Those whose answers were enough for the
- * last read are asked first, of three members a single one; all others only if these no longer do.
+ * how they stand, and {@link ReadIndexResponse#readIndex} judges. Those whose answers were enough
+ * for the last read are asked first, of three members a single one; all others only if these no
+ * longer do.
  *
  * <p>One question is under way at a time. Reads that begin meanwhile share the next, since answers
  * count only for reads that began before them. A call that finds none under way asks by itself; for
@@ -58,16 +59,16 @@ public final class ReadIndex {
     /** What members have answered so far. */
     private static final class Question {
         private final CompletableFuture<Long> index = new CompletableFuture<>();
-        private final Map<String, Standing> answers = new TreeMap<>();
+        private final Map<String, ReadIndexResponse> answers = new TreeMap<>();
 
         /** Who had answered when it was found. */
         private volatile Set<String> enough = Set.of();
 
-        void answered(String member, Standing standing) {
+        void answered(String member, ReadIndexResponse standing) {
             Optional<Long> found;
             synchronized (answers) {
                 answers.put(member, standing);
-                found = Standing.readIndex(answers);
+                found = ReadIndexResponse.readIndex(answers);
                 if (found.isPresent() && enough.isEmpty()) {
                     enough = Set.copyOf(answers.keySet());
                 }

@@ -21,8 +21,8 @@ public interface Standings {
      *
      * @throws IOException if this member is stopping
      */
-    Standing own() throws IOException;
+    ReadIndexResponse own() throws IOException;
 
     /** Asks another member. */
-    CompletableFuture<Standing> ask(String member);
+    CompletableFuture<ReadIndexResponse> ask(String member);
 }

@@ -96,8 +96,8 @@ public final class ReplicatedMembers implements Members {
             }
         }
         return switch (look(candidate)) {
-            case Newcomer.Waiting(var member) -> takeIn(member);
-            case Newcomer.NotWaiting(var sentence) -> new Refused(Refusal.NOT_WAITING, sentence);
+            case JoinProbe.Waiting(var member) -> takeIn(member);
+            case JoinProbe.NotWaiting(var sentence) -> new Refused(Refusal.NOT_WAITING, sentence);
         };
     }
 
@@ -116,20 +116,20 @@ public final class ReplicatedMembers implements Members {
         return change(new MemberChange.Remove(id));
     }
 
-    private Newcomer look(Candidate candidate) {
+    private JoinProbe look(Candidate candidate) {
         var peer = RaftPeer.newBuilder().setId(UNKNOWN).setAddress(candidate.address()).build();
         long deadline = System.nanoTime() + ANSWER_LIMIT.toNanos();
         while (true) {
             try {
-                return Newcomer.of(admin.info(peer), candidate, leader());
+                return JoinProbe.of(admin.info(peer), candidate, leader());
             } catch (GroupMismatchException e) {
                 LOG.debug("a candidate knows another group", e);
-                return new Newcomer.NotWaiting(
+                return new JoinProbe.NotWaiting(
                         "the server at " + candidate.address() + " is of another cluster");
             } catch (IOException e) {
                 if (System.nanoTime() > deadline) {
                     LOG.atDebug().setCause(e).log("a candidate does not answer");
-                    return new Newcomer.NotWaiting(
+                    return new JoinProbe.NotWaiting(
                             "nobody waits at %s; start the new member first, then add it"
                                     .formatted(candidate.address()));
                 }

@@ -18,7 +18,7 @@ final class RocksCursor implements RowCursor {
     private final Bytes from;
     private boolean started;
 
-    RocksCursor(VisibleMoment.Moment moment, Bytes from, Bytes to) {
+    RocksCursor(ReadSnapshot.Moment moment, Bytes from, Bytes to) {
         this.from = from;
         this.upper = new Slice(to.array());
         this.readOptions =

@@ -50,7 +50,7 @@ public final class RocksRows implements Rows, AutoCloseable {
     private final RocksOptions options;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
-    private final VisibleMoment visible = new VisibleMoment();
+    private final ReadSnapshot visible = new ReadSnapshot();
 
     /**
      * Held while parts of an entry are written, and by who needs whole ones; after {@link #lock}.
@@ -144,7 +144,7 @@ public final class RocksRows implements Rows, AutoCloseable {
         return view(visible::get);
     }
 
-    private RowView view(Function<RocksDB, VisibleMoment.Moment> moment) {
+    private RowView view(Function<RocksDB, ReadSnapshot.Moment> moment) {
         lock.readLock().lock();
         try {
             return new RocksView(moment.apply(requireOpen()), lock.readLock()::unlock);
@@ -192,7 +192,7 @@ public final class RocksRows implements Rows, AutoCloseable {
     RowView writePart(PendingRows part) {
         part.put(UNFINISHED, Bytes.EMPTY);
         write(part);
-        return view(VisibleMoment::newest);
+        return view(ReadSnapshot::newest);
     }
 
     /** Writes the last part; all see the whole entry from now on. */

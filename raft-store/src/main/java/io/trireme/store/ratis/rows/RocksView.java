@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** The rows of a moment, which it lets go of when it is closed. */
 final class RocksView implements RowView {
-    private final VisibleMoment.Moment moment;
+    private final ReadSnapshot.Moment moment;
     private final Runnable onClose;
     private final ReadOptions readOptions;
     private boolean open = true;
@@ -19,7 +19,7 @@ final class RocksView implements RowView {
     /**
      * @param onClose runs once, when the rows are not read any more
      */
-    RocksView(VisibleMoment.Moment moment, Runnable onClose) {
+    RocksView(ReadSnapshot.Moment moment, Runnable onClose) {
         this.moment = moment;
         this.onClose = onClose;
         this.readOptions = new ReadOptions().setSnapshot(moment.snapshot());

@@ -41,7 +41,7 @@ public final class StoreRpcType implements RpcType {
         @Override
         public LogAppender newLogAppender(
                 RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-            // LoneLeader checks the quorum instead. A leader without followers cannot lose it.
+            // CheckQuorum checks the quorum instead. A leader without followers cannot lose it.
             RatisInternals.disableQuorumCheck(division);
             var appender = new StoreLogAppender(division, leader, follower, parts);
             parts.followers().add(appender);

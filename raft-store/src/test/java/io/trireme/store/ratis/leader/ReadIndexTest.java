@@ -41,7 +41,7 @@ final class ReadIndexTest {
     private final ReadIndex index = new ReadIndex(group, signal, TIMEOUTS);
     private final ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
 
-    private record Asked(String member, CompletableFuture<Standing> answer) {}
+    private record Asked(String member, CompletableFuture<ReadIndexResponse> answer) {}
 
     private static final class Group implements Standings {
         private final List<Asked> asked = new CopyOnWriteArrayList<>();
@@ -50,7 +50,7 @@ final class ReadIndexTest {
         private volatile boolean stopping;
 
         /** What is answered at once; else the test answers. */
-        private volatile Optional<Standing> answer = Optional.empty();
+        private volatile Optional<ReadIndexResponse> answer = Optional.empty();
 
         @Override
         public String self() {
@@ -66,12 +66,12 @@ final class ReadIndexTest {
         }
 
         @Override
-        public Standing own() {
-            return new Standing(term, false, 0, VOTERS);
+        public ReadIndexResponse own() {
+            return new ReadIndexResponse(term, false, 0, VOTERS);
         }
 
         @Override
-        public CompletableFuture<Standing> ask(String member) {
+        public CompletableFuture<ReadIndexResponse> ask(String member) {
             var question = new Asked(member, new CompletableFuture<>());
             asked.add(question);
             answer.ifPresent(question.answer()::complete);
@@ -84,8 +84,8 @@ final class ReadIndexTest {
         }
     }
 
-    private static Standing leading(long term, long applied) {
-        return new Standing(term, true, applied, VOTERS);
+    private static ReadIndexResponse leading(long term, long applied) {
+        return new ReadIndexResponse(term, true, applied, VOTERS);
     }
 
     private Future<Long> read() {
