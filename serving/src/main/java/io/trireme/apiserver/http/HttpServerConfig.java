@@ -43,7 +43,8 @@ public record HttpServerConfig(InetSocketAddress address, TlsFiles tls, Limits l
      * @param streamsMax requests at a time on one HTTP/2 connection
      * @param headerBytesMax of one request, and of its first line
      * @param bodyBytesMax of one request
-     * @param bodyBytesTotalMax of all requests being read or answered
+     * @param bodyBytesTotalMax of all requests being read or answered; small bodies may exceed it
+     *     by an eighth
      * @param handshakeMax how long a client's TLS handshake may take
      * @param idleMax how long a connection may stay without a request, whatever else it sends
      * @param readMax how long a request may take from its first byte to its last

@@ -141,7 +141,7 @@ final class RequestAssembly {
         }
         int declared = (int) Math.min(Math.max(declaredBytes(), 0), bodyBytesMax);
         int wanted = Math.max(needed, Math.min(bytes.length * 2, Math.max(declared, needed)));
-        if (!budget.reserve(wanted - bytes.length)) {
+        if (!budget.reserve(wanted - bytes.length, Math.max(declared, wanted))) {
             return false;
         }
         reservedBytes += wanted - bytes.length;

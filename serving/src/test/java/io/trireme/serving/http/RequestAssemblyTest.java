@@ -41,6 +41,18 @@ final class RequestAssemblyTest {
     }
 
     @Test
+    void onlySmallBodiesHaveRoomWhileLargeOnesFillTheBudget() {
+        var budget = new BodyBudget(LIMIT);
+        declaring(LIMIT, budget).add(Unpooled.wrappedBuffer(new byte[LIMIT]));
+        var large = declaring(LIMIT, budget);
+        large.add(Unpooled.wrappedBuffer(new byte[500]));
+        var small = declaring(500, budget);
+        small.add(Unpooled.wrappedBuffer(new byte[500]));
+        assertEquals(RequestAssembly.Body.NO_ROOM, large.body());
+        assertEquals(RequestAssembly.Body.WITHIN_LIMITS, small.body());
+    }
+
+    @Test
     void bodyWithoutRoomIsRefusedAndKeepsWhatItHoldsAccountable() {
         var budget = new BodyBudget(1000);
         var assembly = declaring(2000, budget);
