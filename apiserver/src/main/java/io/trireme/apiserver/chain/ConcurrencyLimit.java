@@ -38,7 +38,7 @@ final class ConcurrencyLimit {
         if (info.longRunning()) {
             return stream(user);
         }
-        var seats = route.acquire(info, request.query(), user);
+        var seats = route.acquire(request, info, user);
         var count = info.readOnly() ? readOnlyCount : mutatingCount;
         count.incrementAndGet();
         return () -> {
@@ -54,9 +54,7 @@ final class ConcurrencyLimit {
      */
     Permit enterSetup(FlowControl.Route route, ApiRequest request, RequestInfo info, User user)
             throws InterruptedException {
-        return info.verb().equals("watch")
-                ? route.acquire(info, request.query(), user)
-                : Permit.NONE;
+        return info.verb().equals("watch") ? route.acquire(request, info, user) : Permit.NONE;
     }
 
     /** Administrators and the built-in leaders can watch even when others have used the limit. */

@@ -2,8 +2,8 @@ package io.trireme.apiserver.flowcontrol;
 
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
-import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.flowcontrol.SeatAllocation.Bounds;
@@ -132,13 +132,25 @@ public final class FlowControl {
          *
          * @throws ApiStatusException 429
          */
-        public Permit acquire(RequestInfo info, QueryParameters query, User user)
+        public Permit acquire(ApiRequest request, RequestInfo info, User user)
                 throws InterruptedException {
-            return level.running.acquire(
-                    ShuffleSharding.hash(schema.name(), schema.flow(info, user)),
-                    estimator.seats(info, query, seatsMax),
-                    waitMaxNanos,
-                    schemaMetrics);
+            long flow = ShuffleSharding.hash(schema.name(), schema.flow(info, user));
+            int seats = estimator.seats(info, request.query(), seatsMax);
+            int bodyBytes = request.body().length;
+            var body =
+                    level.config.exempt() || bodyBytes <= BodyShares.SMALL_BYTES_MAX
+                            ? Permit.NONE
+                            : level.running.holdBody(flow, bodyBytes, schemaMetrics);
+            try {
+                var running = level.running.acquire(flow, seats, waitMaxNanos, schemaMetrics);
+                return () -> {
+                    body.close();
+                    running.close();
+                };
+            } catch (RuntimeException | InterruptedException e) {
+                body.close();
+                throw e;
+            }
         }
 
         /** Adds the UIDs of schema and level, if both are stored, to the headers of a response. */

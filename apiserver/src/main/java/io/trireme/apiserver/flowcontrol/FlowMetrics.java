@@ -143,6 +143,10 @@ final class FlowMetrics {
             rejected.increment(schema, level, arrivalRejection);
         }
 
+        void rejectedForBody() {
+            rejected.increment(schema, level, "body-bytes");
+        }
+
         void rejectedInQueue(String reason, long waitedNanos) {
             rejected.increment(schema, level, reason);
             waitDuration.observe((double) waitedNanos / 1e9, "false", schema, level);

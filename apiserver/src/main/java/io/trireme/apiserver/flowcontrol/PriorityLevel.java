@@ -14,6 +14,7 @@ final class PriorityLevel {
     private static final double HEADROOM = 1.25;
 
     private final QueueSet queues = new QueueSet();
+    private final BodyShares bodies = new BodyShares();
     private double smoothedDemand;
 
     synchronized void configure(LevelConfig config, int seatLimit) {
@@ -32,6 +33,23 @@ final class PriorityLevel {
 
     synchronized int wantedSeats() {
         return (int) Math.round(smoothedDemand * HEADROOM);
+    }
+
+    /**
+     * Counts a request's body against the shares of its flow and of this level.
+     *
+     * @throws ApiStatusException 429 if one of them is used up
+     */
+    synchronized Permit holdBody(long flowHash, int bytes, FlowMetrics.Schema metrics) {
+        if (!bodies.add(flowHash, bytes)) {
+            metrics.rejectedForBody();
+            throw FlowControl.tooManyRequests();
+        }
+        return () -> releaseBody(flowHash, bytes);
+    }
+
+    private synchronized void releaseBody(long flowHash, int bytes) {
+        bodies.remove(flowHash, bytes);
     }
 
     /**
