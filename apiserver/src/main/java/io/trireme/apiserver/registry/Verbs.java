@@ -271,8 +271,15 @@ final class Verbs {
                             resource.rules().applyDefaults(object);
                             return new Updating.Changed(object, false);
                         });
-        return replies.object(
-                200, form.shown(resource), form, updated.object(), context.warnings());
+        try {
+            return replies.object(
+                    200, form.shown(resource), form, updated.object(), context.warnings());
+        } catch (ApiStatusException e) {
+            if (!updated.unconverted()) {
+                throw e;
+            }
+            return doneButNotConverted(e, context, form);
+        }
     }
 
     /** What lists merge by is not known of custom resources. */
@@ -361,12 +368,12 @@ final class Verbs {
         try {
             return replies.object(200, resource, form, deleted.object(), context.warnings());
         } catch (ApiStatusException e) {
-            return deletedButNotConverted(e, context, form);
+            return doneButNotConverted(e, context, form);
         }
     }
 
-    /** A delete needs no conversion; only its response does, and then shrinks to a Status. */
-    private ApiReply deletedButNotConverted(
+    /** The response to a write that needed no conversion shrinks to a Status if its own fails. */
+    private ApiReply doneButNotConverted(
             ApiStatusException failure, WriteContext context, ReplyForm form) {
         if (!Failures.isConversion(failure)) {
             throw failure;
@@ -414,7 +421,7 @@ final class Verbs {
                     form,
                     page.with(CollectionDeletion.readableAfterwards(resource, shown)));
         } catch (ApiStatusException e) {
-            return deletedButNotConverted(e, context, form);
+            return doneButNotConverted(e, context, form);
         }
     }
 }

@@ -387,6 +387,28 @@ final class ConversionWebhookTest {
         assertEquals(404, registry.get(V1 + "/a").status());
     }
 
+    @Test
+    void removalOfFinalizersSucceedsAlthoughItsResponseCannotBeConverted() throws Exception {
+        define(DEAD);
+        create("a");
+        registry.patch(
+                "merge", V1 + "/a", "{\"metadata\":{\"finalizers\":[\"a.io/f\",\"b.io/f\"]}}");
+        registry.call("DELETE", V1 + "/a", "");
+
+        var first =
+                registry.patch(
+                        "json",
+                        V2 + "/a",
+                        "[{\"op\":\"remove\",\"path\":\"/metadata/finalizers/0\"}]");
+        assertEquals(200, first.status(), first.body());
+        assertEquals("Success", first.text("/status"));
+        assertEquals("b.io/f", registry.get(V1 + "/a").text("/metadata/finalizers/0"));
+
+        var last = registry.patch("merge", V2 + "/a", "{\"metadata\":{\"finalizers\":null}}");
+        assertEquals(200, last.status(), last.body());
+        assertEquals(404, registry.get(V1 + "/a").status());
+    }
+
     private static HttpHeaders metadata(String kind) {
         return HttpHeaders.of("Accept", "application/json;as=" + kind + ";g=meta.k8s.io;v=v1");
     }

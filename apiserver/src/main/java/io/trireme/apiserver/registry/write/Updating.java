@@ -71,8 +71,16 @@ public final class Updating {
         INTERNAL
     }
 
-    /** What a write left. */
-    public record Updated(StoredObject object, boolean deleted) {}
+    /**
+     * What a write left.
+     *
+     * @param unconverted whether it went ahead although the conversion webhook failed
+     */
+    public record Updated(StoredObject object, boolean deleted, boolean unconverted) {
+        Updated(StoredObject object, boolean deleted) {
+            this(object, deleted, false);
+        }
+    }
 
     /**
      * @throws ApiStatusException not found, among others
@@ -117,7 +125,8 @@ public final class Updating {
             }
             var released =
                     UnconvertedRelease.plan(context, change, live, admission).orElseThrow(() -> e);
-            return write(context, live, live.tree(), released, released);
+            return write(context, live, live.tree(), released, released)
+                    .map(updated -> new Updated(updated.object(), updated.deleted(), true));
         }
     }
 

@@ -9,6 +9,7 @@ import io.trireme.apiserver.registry.object.StoredObject;
 
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Plans what is to be written of an object by what the cache shows of it, which spares the read
@@ -42,6 +43,15 @@ final class WriteAttempts {
 
         /** Gives nothing if the object is no longer the one that was looked at. */
         record Write<T>(Supplier<Optional<T>> commit) implements Step<T> {}
+
+        /** The same step with a changed result. */
+        default Step<T> map(UnaryOperator<T> change) {
+            return switch (this) {
+                case Answer<T>(var result) -> new Answer<>(change.apply(result));
+                case Refusal<T> refusal -> refusal;
+                case Write<T>(var commit) -> new Write<>(() -> commit.get().map(change));
+            };
+        }
     }
 
     /** Made anew for each look; what it throws is a refusal. */
