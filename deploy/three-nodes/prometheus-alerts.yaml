@@ -1,4 +1,4 @@
-# What an operator of three servers should hear of. `page` cannot wait until the morning.
+# Alerts for a cluster of three servers. Severity `page` needs immediate attention.
 groups:
   - name: trireme
     rules:
@@ -7,54 +7,54 @@ groups:
         for: 2m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} gives no metrics. The cluster works on; another loss stops its writes."
+          summary: "{{ $labels.instance }} cannot be scraped. Restore it: if another server fails, the cluster loses its quorum."
       - alert: TriremeServerRestarts
         expr: changes(process_start_time_seconds{job="trireme"}[1h]) > 2
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} ends again and again; the last line of its log says why."
+          summary: "{{ $labels.instance }} keeps restarting. Its log shows why it exited."
       - alert: TriremeStoreWithoutLeader
         expr: etcd_server_has_leader == 0
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} knows no leader: it reaches no majority of the servers."
+          summary: "{{ $labels.instance }} has no Raft leader because it cannot reach a quorum. Check the other servers and the network."
       - alert: TriremeLeaderChangesOften
         expr: increase(etcd_server_leader_changes_seen_total[15m]) > 4
         labels: {severity: ticket}
         annotations:
-          summary: "The store's leader changes often: look at the disks, the network and the processors."
+          summary: "The Raft leader changes frequently. Check disk latency, the network and CPU load."
       - alert: TriremeNobodyLeads
-        # Of the controller manager or the scheduler; a takeover takes seconds.
+        # The controller manager or the scheduler; a normal failover takes seconds.
         expr: sum by (name) (leader_election_master_status{job="trireme"}) == 0
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "No server leads as {{ $labels.name }}: its work stands still. ./trireme status shows who did last."
+          summary: "{{ $labels.name }} has no leader and is not running. ./trireme status shows its last leader."
       - alert: TriremeStoreFull
         expr: etcd_debugging_server_alarms{alarm_type="NOSPACE"} > 0
         labels: {severity: page}
         annotations:
-          summary: "The quota is reached and writes are refused: delete objects, or raise quota-backend-bytes."
+          summary: "The store has reached its quota and rejects writes. Delete objects or raise quota-backend-bytes."
       - alert: TriremeStoreNearlyFull
-        # Above three quarters history is given up, so what stays there are objects.
+        # Above 75% the store compacts its history, so the remaining usage is live objects.
         expr: etcd_mvcc_db_total_size_in_use_in_bytes / etcd_server_quota_backend_bytes > 0.85
         for: 15m
         labels: {severity: ticket}
         annotations:
-          summary: "Objects fill {{ $value | humanizePercentage }} of the store's quota."
+          summary: "Objects fill {{ $value | humanizePercentage }} of the store's quota. Delete objects or raise quota-backend-bytes."
       - alert: TriremeDiskNearlyFull
         expr: trireme_store_disk_free_bytes / trireme_store_disk_size_bytes < 0.15
         for: 10m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its data-dir's disk left, and ends without."
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} free on its data-dir's disk. Free up space: the server exits when the disk is full."
       - alert: TriremeDiskSlow
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))) > 0.5
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: "One in a hundred fsyncs of {{ $labels.instance }} takes {{ $value | humanizeDuration }}; each write waits for two servers'."
+          summary: "The p99 fsync latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}. Check its disk: every write waits for an fsync on two servers."
       - alert: TriremeHeapNearlyFull
         expr: min_over_time(jvm_memory_heap_used_bytes{job="trireme"}[15m]) / jvm_memory_heap_max_bytes > 0.8
         labels: {severity: page}
@@ -70,10 +70,10 @@ groups:
         expr: trireme_certificate_expiration_timestamp_seconds - time() < 21 * 86400
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.file }} of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}: see Renewing certificates."
+          summary: "{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}: see Renewing certificates."
       - alert: TriremeApiErrors
         expr: sum(rate(apiserver_request_total{code=~"5.."}[5m])) / sum(rate(apiserver_request_total[5m])) > 0.05
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the API's answers are errors of the servers."
+          summary: "{{ $value | humanizePercentage }} of API requests fail with a 5xx status. Check ./trireme status and the servers' logs."

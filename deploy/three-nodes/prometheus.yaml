@@ -29,5 +29,5 @@ scrape_configs:
     authorization:
       credentials_file: token
     static_configs:
-      # The servers themselves, not their balancer: each tells only of itself.
+      # Scrape each server directly, not through the balancer: each reports only its own metrics.
       - targets: ["192.0.2.11:6443", "192.0.2.12:6443", "192.0.2.13:6443"]

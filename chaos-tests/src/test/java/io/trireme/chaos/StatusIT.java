@@ -25,9 +25,9 @@ final class StatusIT {
 
         assertEquals(
                 List.of(
-                        "server-2: its API is not known: server-1 answers at that address",
-                        "server-3: its API is not known: server-1 answers at that address"),
-                said.lines().filter(line -> line.contains("answers at")).toList(),
+                        "server-2: API address unknown: server-1 responds at that address",
+                        "server-3: API address unknown: server-1 responds at that address"),
+                said.lines().filter(line -> line.contains("responds at")).toList(),
                 said);
     }
 }

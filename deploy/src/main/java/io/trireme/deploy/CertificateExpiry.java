@@ -76,7 +76,10 @@ final class CertificateExpiry implements MetricSource, AutoCloseable {
 
     @Override
     public void print(PrometheusText text) {
-        text.head(METRIC, "When the certificate ends that this server read from a file.", "gauge");
+        text.head(
+                METRIC,
+                "Expiry time of a certificate that this server loaded from a file.",
+                "gauge");
         ends.forEach(
                 (file, end) ->
                         text.sample(
@@ -95,9 +98,8 @@ final class CertificateExpiry implements MetricSource, AutoCloseable {
                                                 .addKeyValue("file", file)
                                                 .addKeyValue("end", end)
                                                 .log(
-                                                        "a certificate ends soon: make a new one"
-                                                                + " with `trireme pki`, copy it"
-                                                                + " here and restart the server"));
+                                                        "certificate expires soon; issue a new one with `trireme pki`, copy"
+                                                                + " it here and restart the server"));
                 Thread.sleep(PAUSE);
             }
         } catch (InterruptedException _) {

@@ -172,7 +172,10 @@ public final class ControlPlane implements AutoCloseable {
                                                 clock,
                                                 random,
                                                 metrics)),
-                        cause -> roleStopped("controllers and scheduler do not start", cause)));
+                        cause ->
+                                roleStopped(
+                                        "controller manager and scheduler failed to start",
+                                        cause)));
     }
 
     /** A server that cannot fill its roles must not look healthy, nor keep their Leases. */

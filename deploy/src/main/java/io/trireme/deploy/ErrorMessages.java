@@ -22,10 +22,10 @@ final class ErrorMessages {
             case CommandException failed -> failed.getMessage();
             case AccessDeniedException denied ->
                     denied.getFile()
-                            + ": permission denied; run it as the owner, or use another folder";
+                            + ": permission denied; run it as the owner, or use another directory";
             case NoSuchFileException missing -> missing.getFile() + " does not exist";
             case FileAlreadyExistsException other ->
-                    other.getFile() + " is there, but is no folder";
+                    other.getFile() + " exists but is not a directory";
             case FileSystemException failed ->
                     failed.getFile()
                             + ": "

@@ -61,6 +61,6 @@ public final class HeapWatch {
         log.atWarn()
                 .addKeyValue("heap-mib", Runtime.getRuntime().maxMemory() >> 20)
                 .log(
-                        "the heap is nearly full of what is in use, and at its end this server ends, as will the others, which hold the same objects: raise TRIREME_HEAP_MAX on all, or delete objects");
+                        "heap is nearly full after GC, and the server exits if it runs out; all servers hold the same objects, so raise TRIREME_HEAP_MAX on all of them or delete objects");
     }
 }

@@ -67,7 +67,8 @@ final class KubeletAccess {
             log.atInfo()
                     .addKeyValue("file", certificate)
                     .addKeyValue("for", whom)
-                    .log("no certificate to show to other servers, those that ask for one refuse");
+                    .log(
+                            "client certificate is missing, so servers that require one will reject requests; issue it with `trireme pki`");
             return Optional.empty();
         }
         try {

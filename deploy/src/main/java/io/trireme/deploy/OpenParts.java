@@ -28,7 +28,7 @@ final class OpenParts implements AutoCloseable {
                 log.atError()
                         .addKeyValue("part", part.getClass().getSimpleName())
                         .setCause(e)
-                        .log("could not be closed");
+                        .log("component failed to close");
             }
         }
     }

@@ -29,8 +29,9 @@ public final class TokenSigning {
                 throw new ConfigException(
                         "the key file "
                                 + file
-                                + " for service account tokens is missing or cannot be read; it is"
-                                + " the same on all servers, and made by: ./trireme pki");
+                                + " for service account tokens is missing or cannot be read; it must"
+                                + " be the same on all servers; copy it from another server or create"
+                                + " it with: ./trireme pki");
             }
         }
         var tokens = config.tokens();

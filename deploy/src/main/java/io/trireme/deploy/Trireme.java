@@ -46,7 +46,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         },
         footer = {
             "",
-            "Two more commands need no server: `trireme test` runs everything that CI runs,",
+            "For development, `trireme test` runs everything that CI runs, and",
             "`trireme build` builds only."
         },
         mixinStandardHelpOptions = true,

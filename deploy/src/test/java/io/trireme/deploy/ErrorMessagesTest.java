@@ -13,7 +13,7 @@ final class ErrorMessagesTest {
     @Test
     void barePathBecomesASentence() {
         assertEquals(
-                "/d: permission denied; run it as the owner, or use another folder",
+                "/d: permission denied; run it as the owner, or use another directory",
                 ErrorMessages.of(new AccessDeniedException("/d")));
         assertEquals("/d does not exist", ErrorMessages.of(new NoSuchFileException("/d")));
         assertEquals(

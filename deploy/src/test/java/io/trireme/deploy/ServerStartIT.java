@@ -247,7 +247,8 @@ final class ServerStartIT {
     /** It may be one soon, so that the service manager starts the server again. */
     @Test
     void aNameOfNoMachineIsNoWrongConfiguration() throws IOException {
-        assertRefused(1, "no machine of that name", "--api-advertise=no.such.host.invalid:1");
+        assertRefused(
+                1, "that host name does not resolve", "--api-advertise=no.such.host.invalid:1");
         assertFalse(Files.exists(data()));
     }
 

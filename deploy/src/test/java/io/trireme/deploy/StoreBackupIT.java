@@ -66,7 +66,7 @@ final class StoreBackupIT {
         assertEquals(List.of("backup", "old"), names(folder));
         command.assertSaid(
                 EXIT_CONFIG,
-                file + " is there already",
+                file + " already exists",
                 "store",
                 "backup",
                 file.toString(),
@@ -90,7 +90,7 @@ final class StoreBackupIT {
         String[] dryRun = {
             "store", "backup", folder.resolve("backup").toString(), "--dir=" + cluster, "--dry-run"
         };
-        command.assertSaid(1, "gives no backup", dryRun);
+        command.assertSaid(1, "did not return a backup", dryRun);
         try (var store = new InMemoryStore();
                 var _ = openDoor(cluster, store)) {
             store.commit(Transaction.put(KEY, Bytes.utf8("1")));
@@ -101,7 +101,7 @@ final class StoreBackupIT {
         String said = command.out.toString();
         assertTrue(said.contains("to a new file, " + folder.resolve("backup") + ":\n"), said);
         assertTrue(said.contains("  revision   2, or "), said);
-        assertTrue(said.endsWith("Nothing was made (--dry-run).\n"), said);
+        assertTrue(said.endsWith("Nothing was created (--dry-run).\n"), said);
         assertFalse(said.contains("no leader"), said);
         assertEquals(List.of("cluster"), names(folder));
     }
@@ -117,7 +117,9 @@ final class StoreBackupIT {
                 var _ = openDoor(cluster, alone)) {
             assertEquals(0, command.run(dryRun), command.err::toString);
         }
-        assertTrue(command.out.toString().contains("has no leader now"), command.out::toString);
+        assertTrue(
+                command.out.toString().contains("That server has no leader."),
+                command.out::toString);
     }
 
     /** As on three real machines, here with a configuration of one. */
@@ -138,7 +140,7 @@ final class StoreBackupIT {
         command.assertSaid(EXIT_CONFIG, data + " is not empty", restore);
         command.assertSaid(
                 EXIT_CONFIG,
-                "--config goes without --dir",
+                "--config cannot be combined with --dir",
                 "store",
                 "restore",
                 file.toString(),
@@ -167,9 +169,9 @@ final class StoreBackupIT {
                 command.err::toString);
         assertTrue(command.out.toString().contains("  cluster    memory\n"), command.out::toString);
         assertTrue(
-                command.out.toString().contains("  revision   12 at first;"),
+                command.out.toString().contains("  revision   12 initially;"),
                 command.out::toString);
-        assertTrue(command.out.toString().contains("Nothing was made"), command.out::toString);
+        assertTrue(command.out.toString().contains("Nothing was created"), command.out::toString);
         assertEquals(List.of("backup"), names(folder));
     }
 
@@ -179,12 +181,12 @@ final class StoreBackupIT {
         Path file = backup();
         byte[] content = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(content, content.length - 1));
-        command.assertSaid(EXIT_DAMAGED, file + " is cut off or damaged", restore(file, fresh));
+        command.assertSaid(EXIT_DAMAGED, file + " is truncated or damaged", restore(file, fresh));
         content[100] = (byte) (content[100] ^ 1);
         Files.write(file, content);
         command.assertSaid(EXIT_DAMAGED, file + " is damaged", restore(file, fresh));
         Files.writeString(file, "something else");
-        command.assertSaid(EXIT_DAMAGED, file + " is no backup", restore(file, fresh));
+        command.assertSaid(EXIT_DAMAGED, file + " is not a backup", restore(file, fresh));
         Files.delete(file);
         command.assertSaid(EXIT_CONFIG, "there is no file " + file, restore(file, fresh));
         assertEquals(List.of(), names(folder));
@@ -204,7 +206,7 @@ final class StoreBackupIT {
         Path file = backup();
         command.assertSaid(
                 EXIT_CONFIG,
-                "this user may not write in " + file,
+                "no write permission in " + file,
                 "store",
                 "restore",
                 file.toString(),
@@ -218,7 +220,7 @@ final class StoreBackupIT {
         Files.writeString(half.resolve("restoring"), "");
         var refused =
                 assertThrows(ConfigException.class, () -> LocalCluster.forThisProcess(half, 1));
-        assertTrue(refused.getMessage().contains("did not end"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("did not finish"), refused.getMessage());
     }
 
     private static String[] restore(Path file, Path target) {

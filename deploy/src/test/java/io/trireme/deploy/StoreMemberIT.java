@@ -63,7 +63,7 @@ final class StoreMemberIT {
             assertPrinted("server-3 .* 127\\.0\\.0\\.1:\\d+ .* voter");
 
             assertRuns("store", "member", dir, "remove", "server-3", "--dry-run");
-            assertPrinted("Members that vote become 2, of which 2 must run .until now 3 and 2..");
+            assertPrinted("Voting members: 2, quorum: 2 .previously 3 and 2..");
             assertEquals(3, first.members().all().size());
             members.close("server-3");
             PrivateFolder.delete(cluster.resolve("server-3/data"));
@@ -72,7 +72,7 @@ final class StoreMemberIT {
 
             command.assertSaid(
                     1,
-                    "failed: nobody waits at 127.0.0.1:",
+                    "failed: no server is waiting to join at 127.0.0.1:",
                     "store",
                     "member",
                     dir,
@@ -87,7 +87,7 @@ final class StoreMemberIT {
                     .until(() -> command.run("store", "member", dir, "promote", "server-3") == 0);
             assertEquals("1", value(fresh));
             command.assertSaid(
-                    EXIT_CONFIG, "x is no member", "store", "member", dir, "remove", "x");
+                    EXIT_CONFIG, "x is not a member", "store", "member", dir, "remove", "x");
         }
     }
 
@@ -126,7 +126,7 @@ final class StoreMemberIT {
             members.open("server-1").commit(Transaction.put(KEY, Bytes.utf8("1")));
             command.assertSaid(
                     EXIT_CONFIG,
-                    "there is no other member that votes",
+                    "there is no other voting member",
                     "store",
                     "member",
                     dir,
@@ -135,7 +135,7 @@ final class StoreMemberIT {
                     "--dry-run");
             command.assertSaid(
                     EXIT_CONFIG,
-                    "server-1 votes already",
+                    "server-1 is already a voting member",
                     "store",
                     "member",
                     dir,
@@ -158,14 +158,14 @@ final class StoreMemberIT {
             String successor = leader.equals("server-3") ? "server-2" : "server-3";
 
             assertRuns("store", "move-leader", dir, "--dry-run");
-            assertPrinted(leader + " leads the store, and hands that on to server-.*");
+            assertPrinted(leader + " will transfer Raft leadership to server-.*");
             assertEquals(leader, first.status().leader().orElseThrow());
             assertRuns("store", "move-leader", dir, successor);
-            assertPrinted(successor + " leads the store\\.");
+            assertPrinted(successor + " is the Raft leader\\.");
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> first.status().leader().filter(successor::equals).isPresent());
             assertRuns("store", "move-leader", dir, successor);
-            assertPrinted(successor + " leads the store already\\.");
+            assertPrinted(successor + " is already the Raft leader\\.");
         }
     }
 
@@ -190,7 +190,7 @@ final class StoreMemberIT {
         assertRuns("store", "recover", data.toString(), "--dir=" + fresh, "--dry-run");
         assertPrinted("  log        ends with entry \\d+ of term \\d+");
         assertPrinted("  in         " + old.resolve("server-1"));
-        assertPrinted("What this member had not received is lost.*");
+        assertPrinted("Writes that this member did not receive are lost.*");
         assertFalse(Files.exists(fresh));
 
         Path file = folder.resolve("backup");
@@ -201,7 +201,7 @@ final class StoreMemberIT {
         assertTrue(Files.exists(file));
         command.assertSaid(
                 EXIT_CONFIG,
-                "all servers of a cluster begin with the same file",
+                "all servers of a cluster must be restored from the same file",
                 "store",
                 "recover",
                 data.toString(),
@@ -227,7 +227,7 @@ final class StoreMemberIT {
         Files.delete(data.resolve("member"));
         command.assertSaid(
                 EXIT_DAMAGED,
-                "no data folder of a store",
+                "not a store's data directory",
                 "store",
                 "recover",
                 data.toString(),

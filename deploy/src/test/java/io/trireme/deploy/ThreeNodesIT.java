@@ -111,7 +111,7 @@ final class ThreeNodesIT {
         assertPrints("  cluster +" + CLUSTER_ID, "store", "backup", config, backup);
         var command = new CommandRun();
         command.assertSaid(78, "is not empty", "store", "restore", backup, config, "--dry-run");
-        assertTrue(command.out.toString().contains("is a whole backup"), command.out::toString);
+        assertTrue(command.out.toString().contains("is a valid backup"), command.out::toString);
     }
 
     private static void assertPrints(String line, String... arguments) {

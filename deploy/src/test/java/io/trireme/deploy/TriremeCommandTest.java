@@ -141,7 +141,7 @@ final class TriremeCommandTest {
         Files.writeString(file, "kind: Config\n");
         command.assertSaid(
                 EXIT_CONFIG,
-                "is no kubeconfig of `trireme up`",
+                "was not written by `trireme up`",
                 "up",
                 "--dir=" + folder.resolve("c"),
                 "--kubeconfig=" + file);
@@ -152,7 +152,7 @@ final class TriremeCommandTest {
     void fileInPlaceOfTheFolderIsNamed() throws IOException {
         Path file = folder.resolve("file");
         Files.writeString(file, "");
-        command.assertSaid(1, file + " is there, but is no folder", "up", "--dir=" + file);
+        command.assertSaid(1, file + " exists but is not a directory", "up", "--dir=" + file);
     }
 
     @Test

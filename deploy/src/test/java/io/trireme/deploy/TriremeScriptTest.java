@@ -44,7 +44,7 @@ final class TriremeScriptTest {
         for (String[] help : new String[][] {{}, {"help"}, {"--help"}, {"-h"}, {"up", "--help"}}) {
             var ended = run(help);
             assertEquals(0, ended.code(), ended::output);
-            assertTrue(ended.output().contains("  status   who leads"), ended::output);
+            assertTrue(ended.output().contains("  status   shows the leaders"), ended::output);
         }
         assertFalse(Files.exists(clone.resolve("target")));
     }

@@ -16,7 +16,8 @@ public record PutOptions(LeaseId lease, boolean keepValue, boolean keepLease, bo
     public PutOptions {
         requireNonNull(lease, "lease");
         if (keepLease && !lease.equals(LeaseId.NONE)) {
-            throw new IllegalArgumentException("a put that keeps the lease names none");
+            throw new IllegalArgumentException(
+                    "a put that keeps the current lease must not specify a lease");
         }
     }
 

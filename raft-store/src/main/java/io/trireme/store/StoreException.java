@@ -38,7 +38,7 @@ public abstract sealed class StoreException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         public NoSpace() {
-            super("the store has reached its quota; deletes and reads go on", null);
+            super("the store has reached its quota; deletes and reads still work", null);
         }
     }
 
@@ -60,7 +60,7 @@ public abstract sealed class StoreException extends RuntimeException {
          */
         public AnswerTooLarge(long bytesMax) {
             super(
-                    "the answer would take more than %d MiB; ask for a part of it, with a limit"
+                    "the response would exceed %d MiB; request a smaller range or set a limit"
                             .formatted(bytesMax >> 20),
                     null);
         }

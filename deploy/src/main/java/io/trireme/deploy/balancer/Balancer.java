@@ -97,7 +97,7 @@ public final class Balancer implements AutoCloseable {
                 if (!places.tryAcquire()) {
                     log.atWarn()
                             .addKeyValue("connectionsMax", CONNECTIONS_MAX)
-                            .log("connection refused, the balancer is full");
+                            .log("connection limit reached; connection rejected");
                     client.close();
                     continue;
                 }
@@ -131,7 +131,7 @@ public final class Balancer implements AutoCloseable {
                 upstream.backend().released();
             }
         } catch (IOException e) {
-            log.atDebug().setCause(e).log("connection ended");
+            log.atDebug().setCause(e).log("connection closed");
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
@@ -233,7 +233,8 @@ public final class Balancer implements AutoCloseable {
                 log.atInfo()
                         .addKeyValue("backend", backend.address())
                         .addKeyValue("connections", count)
-                        .log("connections closed, their clients find another backend");
+                        .log(
+                                "closed connections to the backend so that clients reconnect to another");
             }
         } else {
             backend.keepClients();

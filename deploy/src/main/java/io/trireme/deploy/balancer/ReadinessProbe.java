@@ -58,8 +58,8 @@ final class ReadinessProbe {
                     return Answer.READY;
                 }
                 return status.isEmpty()
-                        ? new Answer(Health.SILENT, "closed the connection without an answer")
-                        : new Answer(Health.UNREADY, "/readyz answered \"" + status + "\"");
+                        ? new Answer(Health.SILENT, "closed the connection without a response")
+                        : new Answer(Health.UNREADY, "/readyz returned \"" + status + "\"");
             }
         } catch (IOException e) {
             return new Answer(

@@ -114,7 +114,8 @@ public final class ClusterProcesses {
         }
         if (find(server).isPresent()) {
             throw new ConfigException(
-                    "%s runs; first: ./trireme store member remove %s".formatted(server, server));
+                    "%s is running; remove it first with: ./trireme store member remove %s"
+                            .formatted(server, server));
         }
         var command = new ArrayList<>(command(server));
         command.add("--join=true");
@@ -209,7 +210,7 @@ public final class ClusterProcesses {
             if (process != null && !ended(process, deadline - System.nanoTime())) {
                 process.destroyForcibly();
                 if (!ended(process, STOP_LIMIT.toNanos())) {
-                    throw new IOException(name + " (pid " + process.pid() + ") does not end");
+                    throw new IOException(name + " (pid " + process.pid() + ") did not exit");
                 }
             }
             processFile(name).delete();

@@ -81,7 +81,7 @@ public final class ClusterReadiness {
      */
     public void awaitAnswer(String server, Duration limit)
             throws IOException, InterruptedException {
-        await(List.of(server), limit, () -> answers(server) ? "" : server + " does not answer");
+        await(List.of(server), limit, () -> answers(server) ? "" : server + " is not responding");
     }
 
     /** What is missing, in words; empty when nothing is. */
@@ -201,7 +201,7 @@ public final class ClusterReadiness {
                         name
                                 + " did not start: "
                                 + cluster.processes().exitReason(name)
-                                + "\nThe others run; stop them with: ./trireme down");
+                                + "\nThe other processes are running; stop them with: ./trireme down");
             }
         }
     }

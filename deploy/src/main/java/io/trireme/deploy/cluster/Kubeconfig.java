@@ -74,8 +74,8 @@ final class Kubeconfig {
         }
         throw new ConfigException(
                 file
-                        + " is there already and is no kubeconfig of `trireme up`; name another"
-                        + " file with --kubeconfig");
+                        + " already exists and was not written by `trireme up`; choose"
+                        + " another file with --kubeconfig");
     }
 
     /** Deletes the file if it leads to the cluster of this authority; leaves any other alone. */

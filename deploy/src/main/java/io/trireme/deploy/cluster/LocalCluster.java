@@ -100,7 +100,7 @@ public final class LocalCluster {
                                         new ConfigException(
                                                 "no cluster in "
                                                         + place.folder()
-                                                        + "; make one with: ./trireme up"));
+                                                        + "; create one with: ./trireme up"));
         return new LocalCluster(place.folder(), place.launcher(), layout);
     }
 

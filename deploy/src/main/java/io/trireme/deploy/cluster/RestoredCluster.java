@@ -85,12 +85,12 @@ public final class RestoredCluster {
             return;
         }
         if (!Files.isDirectory(folder)) {
-            throw new ConfigException(folder + " is no folder");
+            throw new ConfigException(folder + " is not a directory");
         }
         try (Stream<Path> files = Files.list(folder)) {
             if (files.anyMatch(file -> !file.getFileName().toString().equals(LOCK))) {
                 throw new ConfigException(
-                        folder + " is not empty; move it away first, or name a new folder");
+                        folder + " is not empty; move it away first, or name a new directory");
             }
         }
     }
@@ -104,9 +104,9 @@ public final class RestoredCluster {
         if (parent != null && !(Files.isDirectory(parent) && Files.isWritable(parent))) {
             throw new ConfigException(
                     folder
-                            + " cannot be made, as this user may not write in "
+                            + " cannot be created: no write permission in "
                             + parent
-                            + "; name a folder in one that is this user's");
+                            + "; choose a location that this user can write to");
         }
     }
 
@@ -118,7 +118,7 @@ public final class RestoredCluster {
             throw new ConfigException(
                     "the restore into "
                             + folder
-                            + " did not end; delete the folder and restore again");
+                            + " did not finish; delete the directory and restore again");
         }
     }
 }

@@ -10,7 +10,7 @@ final class BackupText {
     private BackupText() {}
 
     static void print(PrintWriter out, Path file, BackupSummary backup) {
-        out.println(file + " is a whole backup of a cluster's store:");
+        out.println(file + " is a valid backup of a cluster's store:");
         line(out, "cluster", backup.origin().clusterId());
         line(out, "made", backup.origin().createdAt() + " by " + backup.origin().createdBy());
         line(out, "revision", backup.revision().toString());
@@ -20,15 +20,15 @@ final class BackupText {
         line(out, "sha256", backup.sha256());
         if (!backup.origin().confirmed()) {
             out.println(
-                    "No quorum confirmed it: writes that other members acknowledged may be missing"
-                            + " in it.");
+                    "It was taken without a quorum: writes that other members"
+                            + " acknowledged may be missing.");
         }
     }
 
     /** Whether a command ends here, since it was only to say what it would make; says so. */
     static boolean ends(PrintWriter out, boolean dryRun) {
         if (dryRun) {
-            out.println("Nothing was made (--dry-run).");
+            out.println("Nothing was created (--dry-run).");
         }
         out.flush();
         return dryRun;

@@ -23,7 +23,7 @@ import javax.net.ssl.SSLContext;
 /** Runs the TCP balancer in the foreground. */
 @Command(
         name = "balancer",
-        description = "Passes TCP connections to the API servers that are ready.",
+        description = "Forwards TCP connections to the API servers that are ready.",
         mixinStandardHelpOptions = true)
 public final class BalancerCommand implements Callable<Integer> {
     private static final Logger log = LoggerFactory.getLogger(BalancerCommand.class);
@@ -36,14 +36,14 @@ public final class BalancerCommand implements Callable<Integer> {
             names = "--backend",
             required = true,
             paramLabel = "HOST:PORT",
-            description = "an API server; give it once for each")
+            description = "an API server; repeat for each server")
     private List<String> backends = List.of();
 
     @Option(
             names = "--ca",
             required = true,
             paramLabel = "FILE",
-            description = "the authority that signed the API servers' certificates, PEM")
+            description = "the CA that signed the API servers' certificates, PEM")
     private Path ca;
 
     @Override

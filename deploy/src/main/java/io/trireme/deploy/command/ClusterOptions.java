@@ -14,7 +14,7 @@ final class ClusterOptions {
             names = "--dir",
             scope = ScopeType.INHERIT,
             paramLabel = "DIR",
-            description = "the cluster's folder (default: .trireme beside the trireme script)")
+            description = "the cluster's directory (default: .trireme beside the trireme script)")
     private Path folder;
 
     @Option(
@@ -22,9 +22,9 @@ final class ClusterOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             description =
-                    "where `up` writes the administrator's kubeconfig (default: where it did"
-                            + " before; trireme.kubeconfig beside the trireme script, or in DIR with"
-                            + " --dir)")
+                    "where `up` writes the administrator's kubeconfig (default: the"
+                            + " previous location; trireme.kubeconfig beside the trireme script,"
+                            + " or in DIR with --dir)")
     private Path kubeconfig;
 
     LocalCluster.Place place() {

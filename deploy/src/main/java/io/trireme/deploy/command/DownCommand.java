@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
 /** Stops the local cluster, and removes it if asked to. */
 @Command(
         name = "down",
-        description = "Stops the cluster that `up` started; its data stay.",
+        description = "Stops the cluster that `up` started; its data is kept.",
         mixinStandardHelpOptions = true)
 public final class DownCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
@@ -23,7 +23,8 @@ public final class DownCommand implements Callable<Integer> {
 
     @Option(
             names = "--delete",
-            description = "also delete the cluster's folder with all its data, and its kubeconfig")
+            description =
+                    "also delete the cluster's directory with all its data, and its kubeconfig")
     private boolean delete;
 
     @Override

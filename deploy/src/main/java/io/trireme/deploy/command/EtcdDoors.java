@@ -41,12 +41,12 @@ record EtcdDoors(String clusterId, SequencedMap<String, HostPort> addresses, Etc
                 .forEach(server -> server.etcd().ifPresent(door -> doors.put(server.name(), door)));
         if (doors.isEmpty()) {
             throw new ConfigException(
-                    "the cluster has no doors for etcd's clients yet; stop and start it");
+                    "the cluster does not serve the etcd API yet; stop and start it");
         }
         return new EtcdDoors(
                 cluster.layout().clusterId(),
                 doors,
-                tls(cluster.etcdClient().require("stop and start the cluster to make it")));
+                tls(cluster.etcdClient().require("stop and start the cluster to create it")));
     }
 
     /**

@@ -41,7 +41,7 @@ final class Foreground {
         asked.countDown();
         try {
             if (!closed.await(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                log.atWarn().addKeyValue("limit", CLOSE_LIMIT).log("stop took too long, given up");
+                log.atWarn().addKeyValue("limit", CLOSE_LIMIT).log("shutdown timed out; exiting");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

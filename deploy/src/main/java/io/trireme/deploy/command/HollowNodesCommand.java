@@ -45,7 +45,7 @@ public final class HollowNodesCommand implements Callable<Integer> {
             names = "--server",
             required = true,
             paramLabel = "URL",
-            description = "an API server or a balancer; give it once for each")
+            description = "an API server or a balancer; repeat for each address")
     private List<URI> servers = List.of();
 
     @Option(
@@ -126,7 +126,7 @@ public final class HollowNodesCommand implements Callable<Integer> {
         try {
             return transport.call(ApiCall.get("/readyz")).status() == 200;
         } catch (ApiUnreachableException e) {
-            log.atDebug().setCause(e).log("no server answers yet");
+            log.atDebug().setCause(e).log("no server is responding yet");
             return false;
         }
     }

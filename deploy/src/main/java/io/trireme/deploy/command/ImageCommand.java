@@ -16,7 +16,7 @@ import java.nio.file.Path;
 /** The commands for the images of a local cluster's real nodes. */
 @Command(
         name = "image",
-        description = "Works with the images of a local cluster's real nodes.",
+        description = "Manages the images of a local cluster's real nodes.",
         mixinStandardHelpOptions = true)
 public final class ImageCommand implements Runnable {
     @Spec private CommandSpec spec;

@@ -32,7 +32,8 @@ record LeaderMove(Listed leader, Listed successor) {
             Listed successor = StoreMemberCommand.require(members, wanted.get());
             if (successor.member().learner()) {
                 throw new ConfigException(
-                        wanted.get() + " is a learner, which cannot lead; promote it first");
+                        wanted.get()
+                                + " is a learner, which cannot become the leader; promote it first");
             }
             return new LeaderMove(leader, successor);
         }
@@ -41,7 +42,7 @@ record LeaderMove(Listed leader, Listed successor) {
                         .filter(one -> !one.member().learner() && one.number() != leader.number())
                         .toList();
         if (voters.isEmpty()) {
-            throw new ConfigException("there is no other member that votes");
+            throw new ConfigException("there is no other voting member");
         }
         return standings.stream()
                 .sorted(Comparator.comparingLong(Standing::appliedIndex).reversed())
@@ -53,8 +54,8 @@ record LeaderMove(Listed leader, Listed successor) {
                 .orElseThrow(
                         () ->
                                 new ConfigException(
-                                        "no other member's door for etcd's clients answers here, so"
-                                                + " name who shall lead: one of "
+                                        "no other member's etcd API is reachable from here; name the new"
+                                                + " leader, one of "
                                                 + voters.stream()
                                                         .map(one -> one.member().id())
                                                         .toList()));

@@ -33,10 +33,12 @@ public final class LogsCommand implements Callable<Integer> {
 
     @Option(
             names = {"-f", "--follow"},
-            description = "go on with what is written from now on")
+            description = "keep printing new lines")
     private boolean follow;
 
-    @Option(names = "--tail", description = "how many lines of each (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--tail",
+            description = "the number of lines per process (default: ${DEFAULT-VALUE})")
     private int lines = 100;
 
     @Override

@@ -32,10 +32,10 @@ final class NewFile implements AutoCloseable {
     static NewFile begin(Path file) throws IOException {
         Path target = file.toAbsolutePath().normalize();
         if (Files.exists(target)) {
-            throw new ConfigException(target + " is there already; name a new file");
+            throw new ConfigException(target + " already exists; name a new file");
         }
         if (!Files.isDirectory(target.getParent())) {
-            throw new ConfigException("there is no folder " + target.getParent());
+            throw new ConfigException("there is no directory " + target.getParent());
         }
         // For its owner alone, as all temporary files are.
         return new NewFile(

@@ -19,21 +19,25 @@ import java.util.concurrent.Callable;
 @Command(
         name = "pki",
         description = {
-            "Makes a cluster's authorities and certificates.",
-            "They are for its servers, nodes and administrator. What is there is kept, so it can be"
-                    + " run again to add some."
+            "Creates a cluster's CAs and certificates.",
+            "Issues certificates for servers, nodes and the administrator."
+                    + " Existing files are kept, so run it again to add more."
         },
         mixinStandardHelpOptions = true)
 public final class PkiCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
-    @Option(names = "--dir", required = true, paramLabel = "DIR", description = "where to write")
+    @Option(
+            names = "--dir",
+            required = true,
+            paramLabel = "DIR",
+            description = "the output directory")
     private Path folder;
 
     @Option(
             names = "--server",
             paramLabel = "NAME=ADDRESS[,ADDRESS…]",
-            description = "a server with the names and IP addresses under which it is reached")
+            description = "a server with the names and IP addresses that clients use to reach it")
     private Map<String, String> servers = Map.of();
 
     @Option(names = "--node", paramLabel = "NAME", description = "a node")

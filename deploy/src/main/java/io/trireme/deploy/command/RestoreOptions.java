@@ -36,14 +36,16 @@ final class RestoreOptions {
 
     @Mixin private ClusterOptions options;
 
-    @Option(names = "--dry-run", description = "check the file, say what would be made, and end")
+    @Option(
+            names = "--dry-run",
+            description = "verify the file, print what would be created, and exit")
     private boolean dryRun;
 
     @Option(
             names = "--config",
             paramLabel = "CONFIG",
             description = {
-                "make only the data folder that this server configuration names; run it on every",
+                "restore only the data directory of this server configuration; run it on every",
                 "server of the new cluster, with the same FILE and --bump-revision"
             })
     private Optional<Path> configuration = Optional.empty();
@@ -70,8 +72,8 @@ final class RestoreOptions {
             names = "--bump-revision",
             paramLabel = "N",
             description = {
-                "how far above the backup's revision the new cluster begins, so that no client",
-                "takes it for the old one: more than the old cluster wrote after the backup",
+                "added to the backup's revision so that clients never see revisions go back;",
+                "must exceed the number of writes to the old cluster since the backup",
                 "(default: ${DEFAULT-VALUE})"
             })
     private long bump = 1_000_000_000;
@@ -114,9 +116,9 @@ final class RestoreOptions {
     private void restoreCluster(LocalCluster.Place place, Path backup) throws IOException {
         var source = look(backup);
         PrintWriter out = spec.commandLine().getOut();
-        out.printf("%nThe restore makes a new cluster of it in %s:%n", place.folder());
+        out.printf("%nThe restore creates a new cluster in %s:%n", place.folder());
         BackupText.line(out, "servers", servers + ", each with all keys and leases");
-        BackupText.line(out, "identity", "a new cluster id, new authorities, certificates, ports");
+        BackupText.line(out, "identity", "a new cluster id, new CAs, certificates, ports");
         if (!explained(source)) {
             return;
         }
@@ -135,7 +137,7 @@ final class RestoreOptions {
     private void restoreServer(Path configurationFile, Path backup) throws IOException {
         for (String option : List.of("--dir", "--kubeconfig", "--servers", "--nodes", "--port")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                throw new ConfigException("--config goes without " + option);
+                throw new ConfigException("--config cannot be combined with " + option);
             }
         }
         var config = ServerConfig.load(configurationFile, List.of());
@@ -146,11 +148,11 @@ final class RestoreOptions {
             throw new ConfigException(
                     "cluster-id in "
                             + configurationFile
-                            + " is the old cluster's; make a new one with uuidgen and use it on all"
-                            + " servers");
+                            + " is the old cluster's; generate a new one with uuidgen and use it"
+                            + " on all servers");
         }
         PrintWriter out = spec.commandLine().getOut();
-        out.printf("%nThe restore makes a server's data folder, %s:%n", config.dataDir());
+        out.printf("%nThe restore creates a server's data directory, %s:%n", config.dataDir());
         BackupText.line(out, "server", config.name() + " of " + config.members().keySet());
         BackupText.line(out, "cluster", config.clusterId());
         if (explained(source)) {
@@ -174,10 +176,10 @@ final class RestoreOptions {
                 out,
                 "revision",
                 source.first()
-                        + " at first; all that is older counts as compacted, so that clients of the"
-                        + " old cluster list anew");
-        BackupText.line(out, "leases", "begin anew, with all their time");
-        out.println("The old cluster is left as it is; stop it before clients use the new one.");
+                        + " initially; older revisions are compacted, so clients of the old"
+                        + " cluster relist");
+        BackupText.line(out, "leases", "restart with their full TTL");
+        out.println("The old cluster is not changed; stop it before clients use the new one.");
         return !ends();
     }
 

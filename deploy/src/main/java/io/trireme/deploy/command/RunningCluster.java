@@ -21,8 +21,9 @@ final class RunningCluster {
             paramLabel = "CONFIG",
             scope = ScopeType.INHERIT,
             description =
-                    "ask the cluster of this server configuration; the operator's certificates are"
-                            + " looked for in its pki-dir (default: the local cluster)")
+                    "connect to the cluster of this server configuration; the"
+                            + " operator's certificates are read from its pki-dir (default: the"
+                            + " local cluster)")
     private Path configuration;
 
     /**

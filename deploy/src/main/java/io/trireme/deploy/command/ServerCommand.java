@@ -41,7 +41,7 @@ import java.util.concurrent.Callable;
         name = "server",
         description = {
             "Runs one server in the foreground: store, API server, controller manager, scheduler.",
-            "Any key of the configuration can be given as --key=value too, which wins."
+            "Any configuration key can also be passed as --key=value, which overrides the file."
         },
         mixinStandardHelpOptions = true)
 public final class ServerCommand implements Callable<Integer> {
@@ -54,7 +54,7 @@ public final class ServerCommand implements Callable<Integer> {
     static final int EXIT_DISK_FULL = 75;
 
     private static final String PORT_ADVICE =
-            "; end what listens there, or choose another port in the configuration";
+            "; stop the process that listens there, or choose another port in the configuration";
 
     @Spec private CommandSpec spec;
 
@@ -111,7 +111,7 @@ public final class ServerCommand implements Callable<Integer> {
             throws UnknownHostException {
         if (address.socketAddress().isUnresolved()) {
             throw new UnknownHostException(
-                    key + " is \"" + address + "\", but no machine of that name is known");
+                    key + " is \"" + address + "\", but that host name does not resolve");
         }
     }
 
@@ -122,10 +122,10 @@ public final class ServerCommand implements Callable<Integer> {
 
     private void end(Throwable fault) {
         var err = spec.commandLine().getErr();
-        err.println("trireme: the server ends: " + fault.getMessage());
+        err.println("trireme: the server is exiting: " + fault.getMessage());
         err.flush();
         if (!(fault instanceof MemberRemovedException)) {
-            log.atError().setCause(fault).log("the server met a fault, the process ends");
+            log.atError().setCause(fault).log("fatal error; the server is exiting");
         }
         Runtime.getRuntime().halt(exitCode(fault));
     }

@@ -28,9 +28,9 @@ import javax.net.ssl.SSLContext;
 @Command(
         name = "status",
         description = {
-            "Shows who leads, who lags and who is down.",
-            "Each server answers from its memory, so that it can without a quorum; then it is said",
-            "how old the answer is. Ends with 1 when a server is not ready, or a process of a",
+            "Shows the leaders, and each server's readiness and replication lag.",
+            "Servers respond from memory, so this works without a quorum; the output then shows",
+            "how old the data is. Exits with 1 when a server is not ready, or a process of a",
             "local cluster's real node is down."
         },
         mixinStandardHelpOptions = true)

@@ -24,8 +24,8 @@ import java.util.concurrent.Callable;
 @Command(
         name = "backup",
         description = {
-            "Saves the store of a running cluster to one new file, and checks it.",
-            "Secrets are in it as they are in the store: keep it as you would keep those."
+            "Saves the store of a running cluster to a new file and verifies it.",
+            "The file contains all Secrets as they are stored; protect it accordingly."
         },
         mixinStandardHelpOptions = true)
 public final class StoreBackupCommand implements Callable<Integer> {
@@ -35,10 +35,12 @@ public final class StoreBackupCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private RunningCluster cluster;
 
-    @Parameters(paramLabel = "FILE", description = "the file to make; it must not be there yet")
+    @Parameters(paramLabel = "FILE", description = "the file to create; it must not exist")
     private Path file;
 
-    @Option(names = "--dry-run", description = "ask the cluster, say what would be saved, and end")
+    @Option(
+            names = "--dry-run",
+            description = "query the cluster, print what would be saved, and exit")
     private boolean dryRun;
 
     @Override
@@ -58,7 +60,7 @@ public final class StoreBackupCommand implements Callable<Integer> {
             BackupText.print(out, made.keep(), summary);
             return 0;
         } catch (BackupFileException e) {
-            throw new IOException("what was received is no backup: " + e.getMessage(), e);
+            throw new IOException("the received data is not a valid backup: " + e.getMessage(), e);
         }
     }
 
@@ -67,21 +69,21 @@ public final class StoreBackupCommand implements Callable<Integer> {
         out.printf("The backup saves the cluster's store to a new file, %s:%n", target);
         BackupText.line(out, "cluster", clusterId);
         BackupText.line(
-                out, "revision", source.revision() + ", or what it is when the copy begins");
+                out, "revision", source.revision() + ", or the current one when the copy starts");
         BackupText.line(out, "content", "all keys, leases, users and roles, without their history");
         BackupText.line(
                 out,
                 "size",
-                "the store holds %d bytes, history too".formatted(source.inUseBytes()));
+                "the store holds %d bytes, including history".formatted(source.inUseBytes()));
         out.println(
                 """
-                The cluster goes on meanwhile, and nothing in it changes. The server that gives the
-                backup needs room for it on its own disk too, until it is sent.""");
+                The cluster keeps running and is not changed. The server that streams the backup
+                needs free disk space for a temporary copy.""");
         if (!source.hasLeader()) {
             out.println(
                     """
-                    That server has no leader now. Without a quorum it saves what it has itself, and
-                    writes that other members acknowledged may be missing in it.""");
+                    That server has no leader. Without a quorum it saves its local state, and
+                    writes that other members acknowledged may be missing.""");
         }
     }
 

@@ -7,7 +7,7 @@ import picocli.CommandLine.Spec;
 /** The commands that are about the store; alone it says which there are. */
 @Command(
         name = "store",
-        description = "Works with the store of a cluster.",
+        description = "Manages the store of a cluster.",
         subcommands = {
             StoreEnvCommand.class,
             StoreMemberCommand.class,

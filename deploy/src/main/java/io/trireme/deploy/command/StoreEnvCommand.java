@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 @Command(
         name = "env",
         description = {
-            "Prints the settings with which etcdctl reaches the store of a cluster.",
+            "Prints the environment variables that connect etcdctl to a cluster's store.",
             "  eval \"$(./trireme store env)\"; etcdctl endpoint status -w table",
-            "Who has them may read and write everything, past the API server's rules."
+            "These credentials allow all reads and writes and bypass the API server's checks."
         },
         mixinStandardHelpOptions = true)
 public final class StoreEnvCommand implements Callable<Integer> {

@@ -32,8 +32,8 @@ import java.util.concurrent.TimeoutException;
         name = "member",
         description = {
             "Lists and changes the members of a running cluster's store, one at a time.",
-            "To replace one whose data are lost or damaged: remove it, empty its data folder,",
-            "start it with join: true (of a local cluster: up --join NAME), add it, promote it."
+            "To replace one with lost or damaged data: remove it, empty its data directory,",
+            "start it with join: true (in a local cluster: up --join NAME), add it, promote it."
         },
         mixinStandardHelpOptions = true)
 public final class StoreMemberCommand implements Runnable {
@@ -51,7 +51,7 @@ public final class StoreMemberCommand implements Runnable {
 
     @Command(
             name = "list",
-            description = "Prints the members, as a quorum of them agrees.",
+            description = "Lists the members; needs a quorum.",
             mixinStandardHelpOptions = true)
     int list() throws IOException {
         try (var client = connect()) {
@@ -63,9 +63,9 @@ public final class StoreMemberCommand implements Runnable {
     @Command(
             name = "add",
             description = {
-                "Takes in a new server, which waits.",
-                "It was started with an empty data folder and join: true. It gets all data and",
-                "follows without a vote until it is promoted."
+                "Adds a server that is waiting to join.",
+                "Start it first with an empty data directory and join: true. It receives all data",
+                "and is a learner, without a vote, until it is promoted."
             },
             mixinStandardHelpOptions = true)
     int add(
@@ -74,23 +74,23 @@ public final class StoreMemberCommand implements Runnable {
                             names = "--peer",
                             paramLabel = "HOST:PORT",
                             description =
-                                    "where the others reach its store (default: as the local"
-                                            + " cluster has it)")
+                                    "its Raft peer address (default: the one in the local cluster's"
+                                            + " configuration)")
                     String peer,
-            @Option(names = "--voter", description = "let it vote as soon as it has caught up")
+            @Option(names = "--voter", description = "promote it as soon as it has caught up")
                     boolean voter,
-            @Option(names = "--dry-run", description = "say what would be done, and end")
+            @Option(names = "--dry-run", description = "print what would be done, and exit")
                     boolean dryRun)
             throws IOException {
         String address = peer == null ? addressOf(name) : requireAddress(peer);
         try (var client = connect()) {
             List<Listed> members = client.list();
             say(
-                    "%s at %s is taken into the cluster as a %s."
+                    "%s at %s will be added to the cluster as a %s."
                             .formatted(name, address, part(!voter)));
-            say("It must have been started with an empty data folder and join: true, and wait.");
+            say("It must be running with an empty data directory and join: true.");
             if (!voter) {
-                say("It is given a copy of all data, and has no vote until it is promoted.");
+                say("It receives a copy of all data, and has no vote until it is promoted.");
             }
             quorum(members, voter ? 1 : 0);
             if (ends(dryRun)) {
@@ -120,7 +120,7 @@ public final class StoreMemberCommand implements Runnable {
                     return added.get(PROGRESS_SECONDS, TimeUnit.SECONDS);
                 } catch (TimeoutException _) {
                     say(
-                            "It is still being given its copy of the data, for %d s now."
+                            "It is still receiving its copy of the data (%d s so far)."
                                     .formatted(
                                             TimeUnit.NANOSECONDS.toSeconds(
                                                     System.nanoTime() - begun)));
@@ -131,26 +131,26 @@ public final class StoreMemberCommand implements Runnable {
             throw new IOException(e.getCause().getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted; store member list says what came of it", e);
+            throw new IOException("interrupted; check the result with store member list", e);
         }
     }
 
     @Command(
             name = "promote",
-            description = "Lets a learner vote, if it has caught up.",
+            description = "Promotes a learner that has caught up to a voting member.",
             mixinStandardHelpOptions = true)
     int promote(
             @Parameters(paramLabel = "NAME", description = "the server's name") String name,
-            @Option(names = "--dry-run", description = "say what would be done, and end")
+            @Option(names = "--dry-run", description = "print what would be done, and exit")
                     boolean dryRun)
             throws IOException {
         try (var client = connect()) {
             List<Listed> members = client.list();
             Listed learner = require(members, name);
             if (!learner.member().learner()) {
-                throw new ConfigException(name + " votes already");
+                throw new ConfigException(name + " is already a voting member");
             }
-            say("%s votes from now on, if it has caught up.".formatted(name));
+            say("%s will be promoted to a voting member if it has caught up.".formatted(name));
             quorum(members, 1);
             if (!ends(dryRun)) {
                 print(client.promote(learner.number()));
@@ -162,7 +162,7 @@ public final class StoreMemberCommand implements Runnable {
     @Command(
             name = "update",
             description = {
-                "Says where a member is reached by the others from now on.",
+                "Changes a member's Raft peer address.",
                 "Start it at its new address right afterwards."
             },
             mixinStandardHelpOptions = true)
@@ -172,19 +172,19 @@ public final class StoreMemberCommand implements Runnable {
                             names = "--peer",
                             paramLabel = "HOST:PORT",
                             required = true,
-                            description = "where the others reach its store")
+                            description = "its new Raft peer address")
                     String peer,
-            @Option(names = "--dry-run", description = "say what would be done, and end")
+            @Option(names = "--dry-run", description = "print what would be done, and exit")
                     boolean dryRun)
             throws IOException {
         String address = requireAddress(peer);
         try (var client = connect()) {
             Listed member = require(client.list(), name);
             say(
-                    "%s is reached at %s, no more at %s."
+                    "%s will be reached at %s instead of %s."
                             .formatted(name, address, member.member().address()));
             say("It is cut off from the others until it is started at its new address: change its");
-            say("configuration and start it anew now.");
+            say("configuration and restart it now.");
             if (!ends(dryRun)) {
                 print(client.update(member.number(), address));
             }
@@ -194,26 +194,27 @@ public final class StoreMemberCommand implements Runnable {
 
     @Command(
             name = "remove",
-            description = "Takes a member out of the cluster for good.",
+            description = "Removes a member from the cluster permanently.",
             mixinStandardHelpOptions = true)
     int remove(
             @Parameters(paramLabel = "NAME", description = "the server's name") String name,
-            @Option(names = "--dry-run", description = "say what would be done, and end")
+            @Option(names = "--dry-run", description = "print what would be done, and exit")
                     boolean dryRun)
             throws IOException, InterruptedException {
         try (var client = connect()) {
             List<Listed> members = client.list();
             Listed member = require(members, name);
             if (!member.member().learner() && voters(members) == 1) {
-                throw new ConfigException("there is no other member that votes");
+                throw new ConfigException("there is no other voting member");
             }
-            say("%s is taken out of the cluster for good.".formatted(name));
+            say("%s will be removed from the cluster permanently.".formatted(name));
             if (member.member().learner()) {
-                say("It is not told: stop its server, unless that is one of `up`.");
-                say("Its data folder is of no use afterwards.");
+                say("It is not notified: stop its server yourself, unless `up` started it.");
+                say("Its data directory cannot be reused.");
             } else {
-                say("Its server stops within seconds; if it leads, another does first.");
-                say("Its data folder is of no use afterwards.");
+                say(
+                        "Its server stops within seconds; if it is the leader, it transfers leadership first.");
+                say("Its data directory cannot be reused.");
             }
             quorum(members, member.member().learner() ? 0 : -1);
             if (!ends(dryRun)) {
@@ -243,7 +244,7 @@ public final class StoreMemberCommand implements Runnable {
             return doors.firstAnswer(StoreMemberCommand::openWithQuorum);
         } catch (IOException e) {
             throw new IOException(
-                    "no server answers with a quorum (%s); if that is lost for good, see: store recover --help"
+                    "no reachable server has a quorum (%s); if the quorum is permanently lost, see: store recover --help"
                             .formatted(e.getMessage()),
                     e);
         }
@@ -263,7 +264,7 @@ public final class StoreMemberCommand implements Runnable {
 
     private String addressOf(String name) throws IOException {
         if (cluster.server().isPresent()) {
-            throw new ConfigException("name the address with --peer");
+            throw new ConfigException("specify the address with --peer");
         }
         return cluster.local().layout().servers().stream()
                 .filter(server -> server.name().equals(name))
@@ -273,12 +274,14 @@ public final class StoreMemberCommand implements Runnable {
                 .orElseThrow(
                         () ->
                                 new ConfigException(
-                                        "the cluster's folder knows no " + name + "; use --peer"));
+                                        "the local cluster has no server "
+                                                + name
+                                                + "; use --peer"));
     }
 
     private static String requireAddress(String text) {
         return HostPort.parse(text)
-                .orElseThrow(() -> new ConfigException("\"" + text + "\" is no address"))
+                .orElseThrow(() -> new ConfigException("\"" + text + "\" is not a valid address"))
                 .toString();
     }
 
@@ -295,7 +298,7 @@ public final class StoreMemberCommand implements Runnable {
                         () ->
                                 new ConfigException(
                                         name
-                                                + " is no member; there are "
+                                                + " is not a member; the members are "
                                                 + members.stream()
                                                         .map(listed -> listed.member().id())
                                                         .toList()));
@@ -307,8 +310,8 @@ public final class StoreMemberCommand implements Runnable {
         long then = now + change;
         String votes =
                 change == 0
-                        ? "Members that vote stay %d, of which %d must run."
-                        : "Members that vote become %d, of which %d must run (until now %d and %d).";
+                        ? "Voting members: %d, quorum: %d (unchanged)."
+                        : "Voting members: %d, quorum: %d (previously %d and %d).";
         say(votes.formatted(then, then / 2 + 1, now, now / 2 + 1));
     }
 

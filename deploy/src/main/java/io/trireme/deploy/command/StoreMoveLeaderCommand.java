@@ -25,9 +25,9 @@ import java.util.concurrent.Callable;
 @Command(
         name = "move-leader",
         description = {
-            "Hands the leadership of the store to another server.",
-            "This is for work on the one that leads; a planned stop does so by itself. The roles",
-            "(controller manager, scheduler) have leaders of their own, which stay."
+            "Transfers the store's Raft leadership to another server.",
+            "Use it before maintenance on the leader; a graceful shutdown does it automatically.",
+            "The controller manager and the scheduler keep their own leaders."
         },
         mixinStandardHelpOptions = true)
 public final class StoreMoveLeaderCommand implements Callable<Integer> {
@@ -44,11 +44,11 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
             paramLabel = "NAME",
             arity = "0..1",
             description =
-                    "the server that shall lead (default: of the others that answer, the one that"
-                            + " is furthest in the log)")
+                    "the new leader (default: the reachable follower with the most"
+                            + " up-to-date log)")
     private String name;
 
-    @Option(names = "--dry-run", description = "say what would be done, and end")
+    @Option(names = "--dry-run", description = "print what would be done, and exit")
     private boolean dryRun;
 
     @Override
@@ -63,7 +63,7 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
         String leader = move.leader().member().id();
         String successor = move.successor().member().id();
         if (successor.equals(leader)) {
-            out.println(leader + " leads the store already.");
+            out.println(leader + " is already the Raft leader.");
             return 0;
         }
         EtcdDoors leading =
@@ -72,12 +72,11 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
                                 () ->
                                         new ConfigException(
                                                 leader
-                                                        + " leads the store and must be asked, but"
-                                                        + " etcd-members does not say where: run"
-                                                        + " this on "
+                                                        + " is the Raft leader, but etcd-members has no address for it; run"
+                                                        + " this command on "
                                                         + leader));
-        out.printf("%s leads the store, and hands that on to %s.%n", leader, successor);
-        out.printf("Reads and writes wait until %s leads, which takes moments.%n", successor);
+        out.printf("%s will transfer Raft leadership to %s.%n", leader, successor);
+        out.printf("Reads and writes pause briefly until %s is the leader.%n", successor);
         if (dryRun) {
             out.println("Nothing was changed (--dry-run).");
             return 0;
@@ -89,7 +88,7 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
                             client.moveLeader(move.successor().number());
                             return successor;
                         }));
-        out.println(successor + " leads the store.");
+        out.println(successor + " is the Raft leader.");
         return 0;
     }
 

@@ -25,10 +25,10 @@ import java.util.concurrent.Callable;
 @Command(
         name = "recover",
         description = {
-            "Makes a new cluster after a quorum was lost for good.",
-            "It is made of the data folder of one server; or, with --backup, a backup is, to be",
-            "restored on several machines.",
-            "The old folder stays as it is, and no server may run on it. Nothing is started."
+            "Creates a new cluster after the quorum was permanently lost.",
+            "Uses the data directory of one surviving server. With --backup, it writes a backup",
+            "instead, which you can restore on several machines.",
+            "The old directory is not changed and must not be in use. Nothing is started."
         },
         mixinStandardHelpOptions = true)
 public final class StoreRecoverCommand implements Callable<Integer> {
@@ -37,34 +37,35 @@ public final class StoreRecoverCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private RestoreOptions restore;
 
-    @Parameters(paramLabel = "DATA", description = "the data folder of the server that is left")
+    @Parameters(paramLabel = "DATA", description = "the data directory of the surviving server")
     private Path folder;
 
     @Option(
             names = "--backup",
             paramLabel = "FILE",
-            description = "only save what the folder holds to a new file, for store restore")
+            description = "only write a backup to this new file, for store restore")
     private Path file;
 
     @Option(
             names = "--work",
             paramLabel = "DIR",
             description =
-                    "a folder on a disk with room, for a copy of the state and the backup, which are"
-                            + " deleted at the end (default: the folder that DATA is in)")
+                    "a directory with free space for temporary copies of the state and"
+                            + " the backup (default: the parent of DATA)")
     private Path work;
 
     @Override
     public Integer call() throws IOException {
         if (spec.commandLine().getParseResult().hasMatchedOption("--config")) {
             throw new ConfigException(
-                    "all servers of a cluster begin with the same file: save it with --backup, and"
-                            + " restore it on each with store restore --config");
+                    "all servers of a cluster must be restored from the same file: save"
+                            + " it with --backup, and restore it on each with store restore"
+                            + " --config");
         }
         if (file == null) {
             restore.requirePossible();
         } else if (Files.exists(file)) {
-            throw new ConfigException(file + " is there already; name a new file");
+            throw new ConfigException(file + " already exists; name a new file");
         }
         Path data = requireFolder(folder);
         Path place = requireFolder(work == null ? data.getParent() : work);
@@ -93,7 +94,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
     private static Path requireFolder(Path named) {
         Path folder = named.toAbsolutePath().normalize();
         if (!Files.isDirectory(folder)) {
-            throw new ConfigException("there is no folder " + folder);
+            throw new ConfigException("there is no directory " + folder);
         }
         return folder;
     }
@@ -142,7 +143,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
     private void explain(
             Path data, SurvivingMember survivor, SurvivingMember.Content content, WorkRoom room) {
         PrintWriter out = spec.commandLine().getOut();
-        out.println(data + " is the data folder of a store's member:");
+        out.println(data + " is the data directory of a store member:");
         BackupText.line(out, "cluster", survivor.clusterId());
         BackupText.line(out, "member", survivor.member());
         BackupText.line(
@@ -152,13 +153,13 @@ public final class StoreRecoverCommand implements Callable<Integer> {
         out.println(
                 """
 
-                What this member had not received is lost, also if the others acknowledged it; what
-                was in doubt counts as written. If several folders are left, take the one whose log
+                Writes that this member did not receive are lost, even acknowledged ones. Uncommitted
+                entries in its log are applied. If several directories survive, use the one whose log
                 ends in the highest term and, of those, with the highest entry (--dry-run shows it).
                 No server of the old cluster may be started again once clients use the new one.
                 """);
         out.printf(
-                "The recovery copies the state, applies the log's end and makes a backup of it:%n");
+                "The recovery copies the state, applies the rest of the log and writes a backup:%n");
         BackupText.line(out, "in", room.folder().toString());
         BackupText.line(
                 out,

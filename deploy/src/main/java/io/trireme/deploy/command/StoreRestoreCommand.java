@@ -15,10 +15,10 @@ import java.util.concurrent.Callable;
 @Command(
         name = "restore",
         description = {
-            "Makes a new cluster from a backup.",
-            "The folder must be missing or empty. With --config, it is the data folder of one server",
+            "Creates a new cluster from a backup.",
+            "The directory must be missing or empty. With --config, it is the data directory of one server",
             "of the new cluster.",
-            "The file is checked whole before anything is made. Nothing is started."
+            "The file is verified before anything is created. Nothing is started."
         },
         mixinStandardHelpOptions = true)
 public final class StoreRestoreCommand implements Callable<Integer> {

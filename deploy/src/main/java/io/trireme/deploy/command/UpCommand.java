@@ -33,7 +33,7 @@ import javax.net.ssl.SSLContext;
 @Command(
         name = "up",
         description = {
-            "Starts a cluster on this machine, or what of it does not run.",
+            "Starts a cluster on this machine, or restarts its stopped processes.",
             "It has servers, a balancer in front of them, and hollow nodes, which run no containers,",
             "or with --runtime containerd real nodes."
         },
@@ -48,13 +48,13 @@ public final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--servers",
             paramLabel = "N",
-            description = "1, 3 or 5 servers (default: as many as there are; 3 for a new cluster)")
+            description = "1, 3 or 5 servers (default: the current number; 3 for a new cluster)")
     private Optional<Integer> servers = Optional.empty();
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "0 to 100 nodes (default: as many as there are; 3 for a new cluster)")
+            description = "0 to 100 nodes (default: the current number; 3 for a new cluster)")
     private Optional<Integer> nodes = Optional.empty();
 
     @Option(
@@ -75,22 +75,23 @@ public final class UpCommand implements Callable<Integer> {
             names = "--port",
             paramLabel = "PORT",
             description =
-                    "the balancer's port, 0 for any free one (default: 6443 if free, else any);"
-                            + " a cluster keeps the one it was made with")
+                    "the balancer's port, 0 for any free one (default: 6443 if free,"
+                            + " else any); a cluster keeps the port it was created with")
     private Optional<Integer> port = Optional.empty();
 
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            description = "how many seconds to wait until all is ready (default: ${DEFAULT-VALUE})")
+            description =
+                    "how many seconds to wait until the cluster is ready (default: ${DEFAULT-VALUE})")
     private int waitSeconds = 120;
 
     @Option(
             names = "--join",
             paramLabel = "NAME",
             description =
-                    "start only this server, which was removed and whose data folder is gone, and"
-                            + " end when it waits for store member add")
+                    "start only this server, which was removed and whose data directory"
+                            + " is gone, and exit once it is waiting for store member add")
     private Optional<String> joining = Optional.empty();
 
     @Override
@@ -153,7 +154,7 @@ public final class UpCommand implements Callable<Integer> {
             new ClusterReadiness(cluster, reader, tls)
                     .awaitAnswer(server, Duration.ofSeconds(waitSeconds));
         }
-        out.println("It waits. Next: ./trireme store member add " + server);
+        out.println("It is waiting to join. Next: ./trireme store member add " + server);
     }
 
     private static SSLContext tls(LocalCluster cluster) {

@@ -15,7 +15,7 @@ record WorkRoom(Path folder, long neededBytes, long freeBytes) {
         return freeBytes >= neededBytes
                 ? Optional.empty()
                 : Optional.of(
-                        "there is no room in %s: %d bytes are needed, %d are free; name a folder on another disk with --work"
+                        "not enough free space in %s: %d bytes are needed, %d are free; name a directory on another disk with --work"
                                 .formatted(folder, neededBytes, freeBytes));
     }
 }

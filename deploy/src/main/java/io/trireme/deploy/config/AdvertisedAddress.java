@@ -39,7 +39,7 @@ public final class AdvertisedAddress {
             throw refused(advertise, (v4 ? "IPv4" : "IPv6") + ", as the first service-cidr is");
         }
         if (address.isLinkLocalAddress() || address.isMulticastAddress()) {
-            throw refused(advertise, "one that other networks reach");
+            throw refused(advertise, "reachable from other networks");
         }
         return Optional.of(text(address));
     }

@@ -58,7 +58,7 @@ public record ControllerSettings(
             String name = entry.startsWith("-") ? entry.substring(1) : entry;
             if (!entry.equals(ALL) && !known.contains(name)) {
                 throw new ConfigException(
-                        "%s has \"%s\", but no controller is called so; there are %s"
+                        "%s has \"%s\", but no controller has that name; the controllers are %s"
                                 .formatted(CONTROLLERS, entry, String.join(", ", known)));
             }
         }
@@ -72,8 +72,8 @@ public record ControllerSettings(
         if (disabled.size() == known.size()) {
             throw new ConfigException(
                     CONTROLLERS
-                            + " leaves none to run; \"*\" in it stands for all that it does not"
-                            + " name");
+                            + " disables every controller; add \"*\" to enable all that are not"
+                            + " listed");
         }
         return disabled;
     }

@@ -104,8 +104,8 @@ public record ServerConfig(
         }
         if (clusterId.equals(CLUSTER_ID_PLACEHOLDER)) {
             throw new ConfigException(
-                    "cluster-id is still the example's; make one with uuidgen and use it on all"
-                            + " servers");
+                    "cluster-id is still the example's; generate one with uuidgen and"
+                            + " use it on all servers");
         }
         if (new HashSet<>(members.values()).size() < members.size()) {
             throw new ConfigException("two of the members have the same address: " + members);
@@ -133,7 +133,7 @@ public record ServerConfig(
                             + text
                             + "\", but must be an IPv4 range between /12 and /30 such as"
                             + " 10.0.0.0/24, an IPv6 range between /64 and /126, or one of each,"
-                            + " the usual one first");
+                            + " the primary one first");
         }
     }
 

@@ -59,7 +59,8 @@ public final class Settings {
         String text;
         try {
             if (Files.size(file) > FILE_SIZE_MAX_BYTES) {
-                throw new ConfigException(file + " is larger than a configuration may be, 1 MiB");
+                throw new ConfigException(
+                        file + " exceeds the 1 MiB limit for a configuration file");
             }
             text = Files.readString(file);
         } catch (NoSuchFileException e) {
@@ -95,7 +96,7 @@ public final class Settings {
                                         source
                                                 + ": "
                                                 + key
-                                                + " is missing; the keys there are "
+                                                + " is missing; the configured keys are "
                                                 + String.join(", ", values.keySet())));
     }
 

@@ -37,7 +37,7 @@ public record TokenSettings(
             return URI.create(text);
         } catch (IllegalArgumentException e) {
             throw new ConfigException(
-                    "service-account-jwks-uri is \"" + text + "\", which is no URI", e);
+                    "service-account-jwks-uri is \"" + text + "\", which is not a valid URI", e);
         }
     }
 }

@@ -157,7 +157,7 @@ public final class ContainerdCluster {
                         .orElseThrow(
                                 () ->
                                         new ConfigException(
-                                                "the cluster does not run; start it with: sudo ./trireme up"));
+                                                "the cluster is not running; start it with: sudo ./trireme up"));
         starter.start(
                 server,
                 Placement.inNetwork(cgroups.controlPlane(), Namespaces.of(holder)),

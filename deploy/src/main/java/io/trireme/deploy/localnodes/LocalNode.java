@@ -195,6 +195,6 @@ final class LocalNode {
                         () ->
                                 new ConfigException(
                                         process
-                                                + " does not run; start it with: sudo ./trireme up"));
+                                                + " is not running; start it with: sudo ./trireme up"));
     }
 }

@@ -125,7 +125,7 @@ final class ProcessStarter {
                 name
                         + " did not start: "
                         + processes.exitReason(name)
-                        + "\nThe others run; stop them with: ./trireme down");
+                        + "\nThe other processes are running; stop them with: ./trireme down");
     }
 
     /** The caller's proxies, temporary directory and the like are not valid inside the cluster. */

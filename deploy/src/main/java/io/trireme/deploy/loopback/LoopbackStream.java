@@ -72,7 +72,7 @@ final class LoopbackStream implements ApiStream {
             failure = Optional.of(e);
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            log.atError().setCause(e).log("a reply in this process failed");
+            log.atError().setCause(e).log("in-process response failed");
             failure = Optional.of(e);
         }
         try {
@@ -145,7 +145,7 @@ final class LoopbackStream implements ApiStream {
             try {
                 if (!pieces.offer(new Piece.Bytes(chunk), STALL_MAX_SECONDS, TimeUnit.SECONDS)) {
                     close();
-                    throw new IOException("the reader takes nothing");
+                    throw new IOException("the reader is not consuming the stream");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

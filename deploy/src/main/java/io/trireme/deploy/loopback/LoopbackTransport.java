@@ -63,7 +63,7 @@ public final class LoopbackTransport implements ApiTransport {
     }
 
     private static IllegalStateException notHere() {
-        return new IllegalStateException("no call in this process may ask for another protocol");
+        return new IllegalStateException("in-process requests cannot upgrade the protocol");
     }
 
     private ApiReply reply(ApiCall call) throws InterruptedException {

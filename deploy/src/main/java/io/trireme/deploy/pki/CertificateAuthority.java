@@ -105,8 +105,7 @@ public final class CertificateAuthority {
                         missing
                                 + " is missing while "
                                 + file.getFileName()
-                                + " is there; put it back, or use another folder for a new"
-                                + " authority");
+                                + " exists; restore it, or use another directory for a new CA");
             }
         }
         var made = create("trireme-" + name, now);
@@ -124,11 +123,11 @@ public final class CertificateAuthority {
         }
         if (!certificate.getNotAfter().toInstant().isAfter(now)) {
             throw new ConfigException(
-                    "the authority "
+                    "the CA "
                             + certificateFile
                             + " is valid until "
                             + certificate.getNotAfter().toInstant()
-                            + " only; make a new one in another folder");
+                            + " only; create a new one in another directory");
         }
         return new CertificateAuthority(certificate, key);
     }
@@ -215,7 +214,7 @@ public final class CertificateAuthority {
                     extensions.createSubjectKeyIdentifier(pair.getPublic()));
             return new CertificateAuthority(signed(builder, pair.getPrivate()), pair.getPrivate());
         } catch (GeneralSecurityException | CertIOException | OperatorCreationException e) {
-            throw new IllegalStateException("cannot make the authority " + commonName, e);
+            throw new IllegalStateException("cannot create the CA " + commonName, e);
         }
     }
 
@@ -251,7 +250,7 @@ public final class CertificateAuthority {
         try {
             return signed(builder, key);
         } catch (GeneralSecurityException | OperatorCreationException e) {
-            throw new IllegalStateException("the authority's key cannot sign", e);
+            throw new IllegalStateException("the CA's key cannot sign", e);
         }
     }
 

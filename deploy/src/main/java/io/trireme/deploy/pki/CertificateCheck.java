@@ -32,18 +32,18 @@ public final class CertificateCheck {
             throw new ConfigException(
                     "the certificate "
                             + certificate
-                            + " ended at "
+                            + " expired at "
                             + end
-                            + "; make a new one with: ./trireme pki");
+                            + "; issue a new one with: ./trireme pki");
         }
         if (shown.getIssuerX500Principal().equals(authority.getSubjectX500Principal())
                 && !isSignedBy(shown, authority)) {
             throw new ConfigException(
                     "the certificate "
                             + certificate
-                            + " was not signed by the authority "
+                            + " was not signed by the CA "
                             + ca
-                            + ", though one of that name; the files are of two clusters");
+                            + ", but by another CA with the same name; the files belong to different clusters");
         }
     }
 

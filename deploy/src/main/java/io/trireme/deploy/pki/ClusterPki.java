@@ -118,8 +118,8 @@ public final class ClusterPki {
         return missing
                 + " is missing while "
                 + there.getFileName()
-                + " is there; put it back, or take both away for a new key, with which all service"
-                + " account tokens end";
+                + " exists; restore it, or delete both to generate a new key, which"
+                + " invalidates all service account tokens";
     }
 
     /** Where the key that signs service account tokens is in a folder; nothing is looked at. */

@@ -29,7 +29,7 @@ final class PemFiles {
         try {
             return block("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateException e) {
-            throw new IllegalStateException("a certificate that was just made has no encoding", e);
+            throw new IllegalStateException("cannot encode a newly issued certificate", e);
         }
     }
 

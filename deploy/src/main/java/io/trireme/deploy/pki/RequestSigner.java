@@ -143,7 +143,7 @@ public final class RequestSigner implements CertificateSigner {
             }
             return PemFiles.certificate(authority.signed(builder));
         } catch (IOException | GeneralSecurityException e) {
-            throw new IllegalArgumentException("no request for a certificate", e);
+            throw new IllegalArgumentException("not a certificate signing request", e);
         }
     }
 

@@ -75,7 +75,9 @@ final class LeaderRebalancer implements AutoCloseable {
                 several = true;
             } else {
                 var given = led.getLast();
-                log.atInfo().addKeyValue("role", given.name()).log("another server shall lead");
+                log.atInfo()
+                        .addKeyValue("role", given.name())
+                        .log("releasing leadership to balance components across servers");
                 given.resign();
                 pause = pauses.next();
             }

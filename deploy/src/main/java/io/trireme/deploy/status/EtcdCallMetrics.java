@@ -34,9 +34,9 @@ public final class EtcdCallMetrics implements MetricSource {
                 text,
                 methods,
                 "grpc_server_started_total",
-                "Calls of etcd's clients that began.",
+                "Number of etcd API calls started.",
                 MethodCalls::started);
-        text.head(HANDLED, "Calls of etcd's clients that ended, by how they did.", "counter");
+        text.head(HANDLED, "Number of etcd API calls completed, by status code.", "counter");
         for (MethodCalls method : methods) {
             method.handled()
                     .forEach(
@@ -50,23 +50,23 @@ public final class EtcdCallMetrics implements MetricSource {
                 text,
                 methods,
                 "grpc_server_msg_received_total",
-                "Messages of etcd's clients.",
+                "Number of messages received from etcd clients.",
                 MethodCalls::received);
         counter(
                 text,
                 methods,
                 "grpc_server_msg_sent_total",
-                "Messages to etcd's clients.",
+                "Number of messages sent to etcd clients.",
                 MethodCalls::sent);
         bytes(
                 text,
                 "etcd_network_client_grpc_received_bytes_total",
-                "Size of the messages of etcd's clients.",
+                "Bytes received from etcd clients.",
                 calls.receivedBytes());
         bytes(
                 text,
                 "etcd_network_client_grpc_sent_bytes_total",
-                "Size of the messages to etcd's clients.",
+                "Bytes sent to etcd clients.",
                 calls.sentBytes());
     }
 

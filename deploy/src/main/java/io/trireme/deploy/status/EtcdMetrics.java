@@ -46,12 +46,12 @@ public final class EtcdMetrics implements MetricSource {
         gauge(
                 text,
                 "trireme_store_disk_free_bytes",
-                "What the data folder's disk has left for this server.",
+                "Free space on the data directory's file system.",
                 disk.freeBytes());
         gauge(
                 text,
                 "trireme_store_disk_size_bytes",
-                "What the data folder's disk holds in all.",
+                "Total size of the data directory's file system.",
                 disk.sizeBytes());
         gauge(
                 text,
@@ -61,14 +61,14 @@ public final class EtcdMetrics implements MetricSource {
         histogram(
                 text,
                 "etcd_disk_wal_fsync_duration_seconds",
-                "Each fsync of the Raft log.",
+                "Latency of Raft log fsyncs.",
                 metrics.logSync());
         histogram(
                 text,
                 "etcd_disk_backend_commit_duration_seconds",
-                "Each write of changes into the state.",
+                "Latency of writes to the state database.",
                 metrics.stateWrite());
-        text.head(ROUND_TRIP, "From a heartbeat to a follower to its answer.", "histogram");
+        text.head(ROUND_TRIP, "Round-trip time of heartbeats to a follower.", "histogram");
         metrics.roundTrips()
                 .forEach(
                         (peer, trips) ->
@@ -84,12 +84,12 @@ public final class EtcdMetrics implements MetricSource {
         gauge(
                 text,
                 "etcd_server_is_leader",
-                "Whether this member leads: 1 or 0.",
+                "Whether this member is the leader: 1 or 0.",
                 status.role() == StoreStatus.Role.LEADER ? 1 : 0);
         counter(
                 text,
                 "etcd_server_leader_changes_seen_total",
-                "How often this member learned of another leader.",
+                "Number of leader changes seen by this member.",
                 metrics.leaderChanges());
         gauge(
                 text,
@@ -99,17 +99,17 @@ public final class EtcdMetrics implements MetricSource {
         gauge(
                 text,
                 "etcd_server_proposals_applied_total",
-                "The last log entry that this member's state holds.",
+                "The last log entry that this member has applied.",
                 status.appliedIndex());
         gauge(
                 text,
                 "etcd_server_proposals_pending",
-                "Commands of callers here that wait for their outcome.",
+                "Number of pending proposals on this member.",
                 metrics.proposalsPending());
         counter(
                 text,
                 "etcd_server_proposals_failed_total",
-                "Commands of callers here that got no outcome.",
+                "Number of failed proposals on this member.",
                 metrics.proposalsFailed());
     }
 
@@ -121,23 +121,26 @@ public final class EtcdMetrics implements MetricSource {
         gauge(
                 text,
                 "etcd_mvcc_db_total_size_in_bytes",
-                "Keys, values and history, uncompressed; what the quota is about.",
+                "Uncompressed size of keys, values and history; the quota applies to it.",
                 space.inUseBytes());
         gauge(
                 text,
                 "etcd_mvcc_db_total_size_in_use_in_bytes",
-                "The same: nothing needs a defragmentation.",
+                "Equal to the total size, because the store needs no defragmentation.",
                 space.inUseBytes());
         gauge(
                 text,
                 "etcd_server_quota_backend_bytes",
-                "Where writes begin to be refused.",
+                "The store's quota; writes are rejected above it.",
                 space.quotaBytes());
     }
 
     /** Also without an alarm there is a sample, so that its absence means something else. */
     private static void alarms(PrometheusText text, String self, List<Alarm> alarms) {
-        text.head(ALARMS, "Whether writes are refused for want of space, by who said so.", "gauge");
+        text.head(
+                ALARMS,
+                "Whether the NOSPACE alarm is active, by the member that raised it.",
+                "gauge");
         var members = new TreeMap<String, Integer>();
         members.put(self, 0);
         alarms.forEach(alarm -> members.put(alarm.member(), 1));

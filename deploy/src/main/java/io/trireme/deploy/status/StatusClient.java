@@ -44,7 +44,7 @@ final class StatusClient implements AutoCloseable {
             throw silent(e);
         }
         if (response.statusCode() != 200) {
-            throw new IOException("answered " + response.statusCode());
+            throw new IOException("returned HTTP " + response.statusCode());
         }
         try {
             return JSON.readTree(response.body());
@@ -55,7 +55,7 @@ final class StatusClient implements AutoCloseable {
 
     private static IOException silent(Exception e) {
         String why = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
-        return new IOException("does not answer: " + why, e);
+        return new IOException("not responding: " + why, e);
     }
 
     @Override

@@ -78,7 +78,7 @@ public final class StatusReader implements AutoCloseable {
             String name = answer.required("name").asString();
             return name.equals(server.name())
                     ? parse(server, answer)
-                    : down(server, "its API is not known: " + name + " answers at that address");
+                    : down(server, "API address unknown: " + name + " responds at that address");
         } catch (IOException | JacksonException e) {
             return down(server, e.getMessage());
         }

@@ -59,7 +59,8 @@ public final class StatusTable {
             rows.add(row);
         }
         boolean running = nodes.stream().allMatch(LocalNodeStatus::running);
-        return table(rows) + (running ? "" : "\nStart what is down with: sudo ./trireme up\n");
+        return table(rows)
+                + (running ? "" : "\nStart the stopped processes with: sudo ./trireme up\n");
     }
 
     private static String holder(LeaseStatus lease, Instant now) {
@@ -79,24 +80,24 @@ public final class StatusTable {
             long answering =
                     status.servers().stream().filter(one -> one.raft().isPresent()).count();
             notes.add(
-                    "no quorum: %d of %d servers answer, and none of them leads; %s"
+                    "no quorum: %d of %d servers respond, and none is the leader; %s"
                             .formatted(
                                     answering,
                                     status.servers().size(),
                                     status.asOf(now)
                                             .map(
                                                     time ->
-                                                            "what is shown is "
+                                                            "the data shown is "
                                                                     + Times.age(time, now)
                                                                     + " old")
-                                            .orElse("nothing of the cluster is known")));
+                                            .orElse("no cluster state is available")));
         }
         if (status.servers().stream()
                 .flatMap(server -> server.raft().stream())
                 .anyMatch(ServerStatus.Raft::full)) {
             notes.add(
-                    "the store is full (quota-backend-bytes): creates and updates are refused until"
-                            + " objects are deleted; reads and deletes go on");
+                    "the store is full (quota-backend-bytes): creates and updates are"
+                            + " rejected until objects are deleted; reads and deletes still work");
         }
         status.servers().stream()
                 .filter(server -> !server.ready() && !server.reason().isEmpty())

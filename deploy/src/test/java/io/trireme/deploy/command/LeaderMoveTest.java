@@ -57,15 +57,15 @@ class LeaderMoveTest {
         assertEquals(B, successor(standings, Optional.empty()));
         assertEquals(C, successor(standings, Optional.of("c")));
         assertRefused(
-                "no other member's door for etcd's clients answers here, so name who shall lead:"
-                        + " one of [b, c]",
+                "no other member's etcd API is reachable from here; name the new"
+                        + " leader, one of [b, c]",
                 ALL);
     }
 
     @Test
     void whoCannotLeadIsRefused() {
-        assertRefused("d is a learner, which cannot lead; promote it first", ALL, "d");
-        assertRefused("x is no member; there are [a, b, c, d]", ALL, "x");
-        assertRefused("there is no other member that votes", List.of(A, LEARNER));
+        assertRefused("d is a learner, which cannot become the leader; promote it first", ALL, "d");
+        assertRefused("x is not a member; the members are [a, b, c, d]", ALL, "x");
+        assertRefused("there is no other voting member", List.of(A, LEARNER));
     }
 }

@@ -19,8 +19,8 @@ class WorkRoomTest {
     void aShortageSaysWhereHowMuchAndWhatToDo() {
         assertEquals(
                 Optional.of(
-                        "there is no room in /data: 100 bytes are needed, 99 are free; name a folder"
-                                + " on another disk with --work"),
+                        "not enough free space in /data: 100 bytes are needed, 99 are free;"
+                                + " name a directory on another disk with --work"),
                 new WorkRoom(FOLDER, 100, 99).shortage());
     }
 }

@@ -232,8 +232,11 @@ final class ServerConfigTest {
         assertTrue(others.contains("job-controller") && !others.contains("ttl-controller"));
         assertTrue(
                 refusal(GOOD, "--controllers=*,-ttl")
-                        .contains("has \"-ttl\", but no controller is called so; there are "));
-        assertTrue(refusal(GOOD, "--controllers=-ttl-controller").contains("leaves none to run"));
+                        .contains(
+                                "has \"-ttl\", but no controller has that name; the controllers are "));
+        assertTrue(
+                refusal(GOOD, "--controllers=-ttl-controller")
+                        .contains("disables every controller"));
     }
 
     @Test

@@ -195,7 +195,7 @@ final class ClusterPkiTest {
         byte[] before = Files.readAllBytes(folder.resolve("ca.crt"));
         Files.delete(folder.resolve("ca.key"));
         var refusal = assertThrows(ConfigException.class, () -> open(NOW));
-        assertTrue(refusal.getMessage().contains("ca.key is missing while ca.crt is there"));
+        assertTrue(refusal.getMessage().contains("ca.key is missing while ca.crt exists"));
         assertArrayEquals(before, Files.readAllBytes(folder.resolve("ca.crt")));
     }
 
@@ -227,7 +227,8 @@ final class ClusterPkiTest {
         assertTrue(checked("nobody", NOW).matches("the certificate file .*nobody.crt is missing"));
         assertTrue(
                 checked("admin", NOW.plus(Duration.ofDays(366)))
-                        .matches("the certificate .*admin.crt ended at 2027-.*; make a new one.*"));
+                        .matches(
+                                "the certificate .*admin.crt expired at 2027-.*; issue a new one.*"));
         Files.copy(
                 folder.resolve("node-n.key"),
                 folder.resolve("admin.key"),
@@ -250,7 +251,7 @@ final class ClusterPkiTest {
         for (String file : List.of("admin.crt", "admin.key")) {
             Files.copy(other.resolve(file), folder.resolve(file));
         }
-        assertTrue(checked("admin", NOW).contains("the files are of two clusters"));
+        assertTrue(checked("admin", NOW).contains("the files belong to different clusters"));
     }
 
     @Test
@@ -280,6 +281,6 @@ final class ClusterPkiTest {
         var refusal =
                 assertThrows(
                         ConfigException.class, () -> pki.issueServer("s", List.of("192.0.2.1")));
-        assertTrue(refusal.getMessage().contains("sa.key is missing while sa.pub is there"));
+        assertTrue(refusal.getMessage().contains("sa.key is missing while sa.pub exists"));
     }
 }

@@ -112,8 +112,8 @@ final class StatusTableTest {
         String table = StatusTable.of(status, Instant.parse("2026-11-23T10:01:00Z"));
         assertTrue(
                 table.contains(
-                        "no quorum: 1 of 2 servers answer, and none of them leads; what is shown is"
-                                + " 30s old\n"),
+                        "no quorum: 1 of 2 servers respond, and none is the leader; the"
+                                + " data shown is 30s old\n"),
                 table);
         String json = status.toJson(Instant.parse("2026-11-23T10:01:00Z"));
         assertTrue(json.contains("\"quorum\" : false"), json);

@@ -62,7 +62,7 @@ public sealed interface AuthChange {
 
     private static void requireHash(Optional<Bytes> hash) {
         if (hash.map(Bytes::sizeBytes).orElse(0) > AuthLimits.HASH_BYTES_MAX) {
-            throw new IllegalArgumentException("a hash of a password is too long");
+            throw new IllegalArgumentException("the password hash is too long");
         }
     }
 }

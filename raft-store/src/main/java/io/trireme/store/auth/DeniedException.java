@@ -9,7 +9,7 @@ public final class DeniedException extends RuntimeException {
     private final AuthRefusal refusal;
 
     public DeniedException(AuthRefusal refusal) {
-        super("the caller may not do this: " + refusal);
+        super("access denied: " + refusal);
         this.refusal = requireNonNull(refusal, "refusal");
     }
 

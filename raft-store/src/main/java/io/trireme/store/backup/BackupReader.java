@@ -111,7 +111,7 @@ public final class BackupReader {
                 magic.length > 0
                         && Arrays.equals(magic, Arrays.copyOf(BackupFormat.MAGIC, magic.length));
         if (!begins) {
-            throw refused("is no backup of a trireme store");
+            throw refused("is not a backup of a trireme store");
         }
         int version = in.readInt();
         if (version != BackupFormat.VERSION_PLAIN && version != BackupFormat.VERSION_AUTH) {
@@ -261,11 +261,11 @@ public final class BackupReader {
     }
 
     private BackupFileException truncated() {
-        return refused("is cut off or damaged: it has only %d bytes".formatted(sizeBytes));
+        return refused("is truncated or damaged: it has only %d bytes".formatted(sizeBytes));
     }
 
     private BackupFileException damaged() {
-        return refused("is damaged: what it holds does not fit its checksum or its format");
+        return refused("is damaged: its contents do not match its checksum or format");
     }
 
     private BackupFileException refused(String why) {

@@ -41,7 +41,7 @@ final class CommandGuard {
                     Command.Attest _,
                     Command.Enroll _ ->
                     throw new Invariant.BrokenInvariantException(
-                            "a command that no door knows has a caller");
+                            "an internal command has a caller");
         };
     }
 

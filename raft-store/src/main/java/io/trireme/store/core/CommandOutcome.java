@@ -53,11 +53,10 @@ public sealed interface CommandOutcome {
         return switch (this) {
             case NoSpace _ -> throw new StoreException.NoSpace();
             case Crowded _ ->
-                    throw new StoreException.Overloaded(
-                            "others are being answered with too much at once");
+                    throw new StoreException.Overloaded("too many large responses are in flight");
             case Unanswered _ ->
                     throw new StoreException.OutcomeUnknown(
-                            "the answer was too large to be kept", null);
+                            "the response was too large to retain", null);
             case Committed _,
                     Compacted _,
                     Leased _,

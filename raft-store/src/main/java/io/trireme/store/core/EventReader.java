@@ -116,6 +116,8 @@ public final class EventReader {
 
     private static Invariant.BrokenInvariantException missing(Revision revision) {
         return new Invariant.BrokenInvariantException(
-                "the value written at revision " + revision + " is missing above the floor");
+                "the value written at revision "
+                        + revision
+                        + " is missing above the compact revision");
     }
 }

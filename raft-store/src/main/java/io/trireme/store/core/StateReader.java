@@ -87,7 +87,8 @@ public final class StateReader {
         return switch (step.apply(transaction)) {
             case CommandOutcome.Committed(var outcome) -> outcome;
             case CommandOutcome _ ->
-                    throw new Invariant.BrokenInvariantException("who reads alone has all room");
+                    throw new Invariant.BrokenInvariantException(
+                            "a single read has the whole response budget");
         };
     }
 

@@ -148,7 +148,9 @@ final class Access {
         try {
             return rule.apply(new AccessCheck(auth.current(), caller));
         } catch (StoreException e) {
-            LOG.atDebug().setCause(e).log("no quorum says whether a caller may do more by now");
+            LOG.atDebug()
+                    .setCause(e)
+                    .log("cannot refresh the caller's permissions without a quorum");
             return here;
         }
     }

@@ -103,7 +103,7 @@ final class AnswerBudget implements ServerInterceptor {
             long limit = reserved > SMALL_BYTES_MAX ? bytesMax - bytesMax / 4 : bytesMax;
             if (taken.get() > limit) {
                 throw new StoreException.Overloaded(
-                        "answers of more than %d MiB are under way".formatted(limit >> 20));
+                        "more than %d MiB of responses are in flight".formatted(limit >> 20));
             }
         }
 

@@ -98,7 +98,7 @@ public final class BackupDownload {
                             .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS));
         } catch (StatusRuntimeException e) {
             throw new IOException(
-                    "the member at %s:%d gives no backup: %s"
+                    "the member at %s:%d did not return a backup: %s"
                             .formatted(
                                     door.getHostString(), door.getPort(), DoorClients.sentence(e)),
                     e);

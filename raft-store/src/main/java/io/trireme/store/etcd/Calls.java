@@ -49,7 +49,7 @@ final class Calls {
             default -> {
                 LOG.atError().setCause(failure).log("etcd call failed");
                 yield Status.INTERNAL
-                        .withDescription("trireme: the call met a fault, see the member's log")
+                        .withDescription("trireme: internal error, see the member's log")
                         .asRuntimeException();
             }
         };

@@ -32,7 +32,7 @@ final class DoorClients {
     /** Why a call failed, without who says so, and without gRPC's account of its channels. */
     static String sentence(StatusRuntimeException e) {
         if (e.getStatus().getCode() == Code.DEADLINE_EXCEEDED) {
-            return "no answer in time";
+            return "request timed out";
         }
         String said = e.getStatus().getDescription();
         Throwable cause = e.getStatus().getCause();

@@ -49,7 +49,7 @@ public record EtcdLimits(
                 || watchesPerStreamMax < 1
                 || !progressInterval.isPositive()
                 || answerBytesMax < 1) {
-            throw new IllegalArgumentException("a limit of the etcd door is out of range: " + this);
+            throw new IllegalArgumentException("an etcd API limit is out of range: " + this);
         }
     }
 

@@ -81,14 +81,16 @@ public final class EtcdServer implements AutoCloseable {
             services.forEach(builder::addService);
             door.interceptors().forEach(builder::intercept);
             Server server = builder.build().start();
-            LOG.atInfo().addKeyValue("address", server.getListenSockets()).log("etcd door opened");
+            LOG.atInfo()
+                    .addKeyValue("address", server.getListenSockets())
+                    .log("etcd API listening");
             var vigil = RequireLeaderMonitor.start(store, door.lastingCalls()::leaderLost);
             return new EtcdServer(server, calls, door.lastingCalls(), vigil, metrics);
         } catch (IOException e) {
             calls.close();
             IOException why = cause(e);
             throw new EtcdStartException(
-                    "the etcd door cannot listen on " + config.bind() + ": " + why.getMessage(),
+                    "the etcd API cannot listen on " + config.bind() + ": " + why.getMessage(),
                     why);
         }
     }

@@ -37,7 +37,7 @@ final class Logins {
         }
         Optional<AuthUser> user = state.findUser(name);
         if (!passwords.match(password, user.flatMap(AuthUser::passwordHash))) {
-            LOG.atWarn().addKeyValue("user", name).log("a wrong password was shown");
+            LOG.atWarn().addKeyValue("user", name).log("authentication failed: wrong password");
             throw user.isPresent() && user.get().passwordHash().isEmpty()
                     ? AuthErrors.noPasswordUser()
                     : AuthErrors.authenticationFailed();

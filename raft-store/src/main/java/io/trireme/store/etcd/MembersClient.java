@@ -180,7 +180,7 @@ public final class MembersClient implements AutoCloseable {
             return call.get();
         } catch (StatusRuntimeException e) {
             throw new IOException(
-                    "asking the member at %s:%d failed: %s"
+                    "request to the member at %s:%d failed: %s"
                             .formatted(
                                     door.getHostString(), door.getPort(), DoorClients.sentence(e)),
                     e);

@@ -168,7 +168,7 @@ final class MutexWaiter {
             LOG.atInfo()
                     .addKeyValue("lease", session.lease())
                     .setCause(e)
-                    .log("a session whose call was given up stays in line until its lease ends");
+                    .log("the session of a cancelled call stays queued until its lease expires");
         }
     }
 }

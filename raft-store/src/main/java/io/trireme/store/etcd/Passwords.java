@@ -61,7 +61,7 @@ final class Passwords {
         } catch (IllegalArgumentException _) {
             // Answered below, as any other text that is no hash.
         }
-        throw EtcdErrors.invalid("the hashed password is no bcrypt hash of cost 4 to 14");
+        throw EtcdErrors.invalid("the hashed password is not a bcrypt hash of cost 4 to 14");
     }
 
     /**

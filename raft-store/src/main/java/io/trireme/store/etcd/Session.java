@@ -29,7 +29,8 @@ record Session(GuardedWrites writes, LeaseId lease, boolean made) {
         return switch (writes.grantLease(LeaseId.NONE, TTL_SECONDS)) {
             case LeaseOutcome.Granted(var id, _) -> new Session(writes, id, true);
             case LeaseOutcome.Exists _, LeaseOutcome.NotFound _, LeaseOutcome.Ended _ ->
-                    throw new IllegalStateException("a lease of the store's choice was refused");
+                    throw new IllegalStateException(
+                            "a lease with a store-assigned ID was rejected");
         };
     }
 

@@ -23,7 +23,7 @@ record LoneMember(String id) implements Members {
     @Override
     public MembershipOutcome promote(String member) {
         return member.equals(id)
-                ? new Refused(Refusal.NOT_A_LEARNER, "member " + id + " votes already")
+                ? new Refused(Refusal.NOT_A_LEARNER, "member " + id + " is already a voting member")
                 : missing(member);
     }
 

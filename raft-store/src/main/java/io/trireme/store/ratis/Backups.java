@@ -65,7 +65,7 @@ final class Backups {
         requireUsable.run();
         if (!slots.tryAcquire()) {
             throw new StoreException.Overloaded(
-                    OPEN_MAX + " backups of this member are being read already");
+                    OPEN_MAX + " backups of this member are already in progress");
         }
         try {
             return spool(confirmed);

@@ -56,7 +56,7 @@ final class CheckQuorum {
             LOG.atWarn()
                     .addKeyValue("member", self)
                     .addKeyValue("silence-millis", silence.toMillis())
-                    .log("no quorum answers; leadership is given up");
+                    .log("lost contact with a quorum; stepping down as Raft leader");
             leadership.resign(silenceMax);
         }
     }

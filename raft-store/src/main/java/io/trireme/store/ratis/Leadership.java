@@ -70,7 +70,7 @@ final class Leadership {
                 }
             }
         } catch (GroupMismatchException e) {
-            LOG.debug("a member in no group leads nothing", e);
+            LOG.debug("not in a Raft group; no leadership to transfer", e);
         } catch (IOException e) {
             LOG.atWarn()
                     .addKeyValue("member", own.server().getId())
@@ -130,7 +130,7 @@ final class Leadership {
                     ? new LeadershipOutcome.Moved()
                     : new LeadershipOutcome.NotTaken();
         } catch (IOException e) {
-            throw new StoreException.Unavailable("leadership cannot be handed on", e);
+            throw new StoreException.Unavailable("leadership transfer failed", e);
         }
     }
 
@@ -145,7 +145,7 @@ final class Leadership {
                 .addKeyValue("member", own.server().getId())
                 .addKeyValue("successor", successor)
                 .addKeyValue("done", done)
-                .log("leadership handed on");
+                .log("leadership transferred");
     }
 
     /**
@@ -181,7 +181,7 @@ final class Leadership {
             LOG.atWarn()
                     .addKeyValue("member", own.server().getId())
                     .setCause(e)
-                    .log("leadership could not be given up");
+                    .log("failed to step down as leader");
         }
     }
 }

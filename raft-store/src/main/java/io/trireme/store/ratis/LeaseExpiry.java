@@ -111,10 +111,10 @@ final class LeaseExpiry {
         return () -> {
             try {
                 proposer.accept(command);
-                LOG.atDebug().addKeyValue("command", command).log("lease ended, or its time noted");
+                LOG.atDebug().addKeyValue("command", command).log("lease expired or checkpointed");
                 return true;
             } catch (StoreException e) {
-                LOG.atDebug().setCause(e).log("a lease is left to the next round");
+                LOG.atDebug().setCause(e).log("lease expiry failed; will retry");
                 return false;
             }
         };

@@ -79,7 +79,7 @@ final class MemberBootstrap implements AutoCloseable {
                 enroll();
             }
         } catch (InterruptedException e) {
-            LOG.debug("a member's admission was interrupted", e);
+            LOG.debug("member bootstrap was interrupted", e);
         } catch (IOException | RuntimeException | Error e) {
             if (closed.getCount() > 0) {
                 onFault.accept(e);
@@ -102,11 +102,11 @@ final class MemberBootstrap implements AutoCloseable {
                     return true;
                 }
                 case LOST -> {
-                    onFault.accept(refused("its data are lost: it took part before"));
+                    onFault.accept(refused("its data is lost: it was a member before"));
                     return false;
                 }
                 case REMOVED -> {
-                    onFault.accept(refused("the cluster goes on without it"));
+                    onFault.accept(refused("the cluster is running without it"));
                     return false;
                 }
                 case UNKNOWN -> {
@@ -125,7 +125,7 @@ final class MemberBootstrap implements AutoCloseable {
             LOG.atWarn()
                     .addKeyValue("member", config.self())
                     .log(
-                            "this member's folder is empty, its peers hold data and have no leader: it waits until they have one, which alone can say whether its data are lost");
+                            "data directory is empty and the peers have data but no leader; waiting for a leader to determine whether this member lost its data");
         }
         admission
                 .silent()
@@ -136,12 +136,12 @@ final class MemberBootstrap implements AutoCloseable {
                                         .addKeyValue("peer", peer)
                                         .addKeyValue("reason", why)
                                         .log(
-                                                "this member's folder is empty and it waits for its peers, of which one is of no help"));
+                                                "data directory is empty; waiting for a peer before bootstrapping"));
     }
 
     private MemberRefusedException refused(String why) {
         return new MemberRefusedException(
-                "member %s has an empty data folder (%s), and %s; remove it from the cluster if it still is a member, start it as one that joins, and add it again"
+                "member %s has an empty data directory (%s), and %s; remove it from the cluster if it is still a member, start it with join: true, and add it again"
                         .formatted(config.self(), config.dataFolder(), why));
     }
 
@@ -170,14 +170,14 @@ final class MemberBootstrap implements AutoCloseable {
                 } else {
                     onFault.accept(
                             new MemberRefusedException(
-                                    "member %s takes part with another data folder since %s was served; move this one away"
+                                    "member %s has rejoined with another data directory since %s was last used; move this one away"
                                             .formatted(config.self(), config.dataFolder())));
                 }
                 return true;
             }
             return false;
         } catch (IOException | StoreException e) {
-            LOG.atDebug().setCause(e).log("a member is not enrolled yet; it tries again");
+            LOG.atDebug().setCause(e).log("member is not enrolled yet; retrying");
             return false;
         }
     }

@@ -73,7 +73,7 @@ record MemberStart(
                 RaftFiles.check(log, applied, voters(), changed());
             } else if (applied >= 0 || enrollment.takesPart()) {
                 throw new DataFolderException(
-                        "the raft log in %s is missing, and this member took part already"
+                        "the raft log in %s is missing, but this member has run before"
                                 .formatted(log));
             }
         } catch (DataFolderException e) {

@@ -129,7 +129,7 @@ final class RaftMember implements AutoCloseable {
             if (start.enrollment().joins()) {
                 LOG.atInfo()
                         .addKeyValue("member", config.self())
-                        .log("the member waits until `trireme store member add` takes it in");
+                        .log("waiting to join; add this member with `trireme store member add`");
             }
             var own = new OwnDivision(server, group, !start.waits());
             rpc.leaderLoss().watch(own);
@@ -176,7 +176,7 @@ final class RaftMember implements AutoCloseable {
             start.enrollment().keepTakingPart(start.folder());
             own.joined();
             channel.signal().signal();
-            LOG.atInfo().addKeyValue("member", server.getId()).log("the member takes part");
+            LOG.atInfo().addKeyValue("member", server.getId()).log("Raft member started");
         } catch (IOException e) {
             throw StartFailure.explain(start.config(), start.folder(), e);
         }

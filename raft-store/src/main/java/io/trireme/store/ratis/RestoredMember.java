@@ -75,7 +75,7 @@ public final class RestoredMember {
         Path building = target.resolveSibling(target.getFileName() + ".restoring");
         if (Files.exists(building)) {
             throw new DataFolderException(
-                    building + " is left from a restore that did not end; delete it first");
+                    building + " is left from a restore that did not finish; delete it first");
         }
         BackupSummary summary;
         try {
@@ -97,7 +97,9 @@ public final class RestoredMember {
         try (Stream<Path> files = Files.list(target)) {
             if (files.findAny().isPresent()) {
                 throw new DataFolderException(
-                        "data folder " + target + " is not empty; a restore makes a new one");
+                        "data directory "
+                                + target
+                                + " is not empty; a restore needs an empty or missing one");
             }
         }
     }

@@ -39,7 +39,9 @@ final class ServingState {
             return false;
         }
         if (why instanceof MemberRemovedException) {
-            LOG.atWarn().addKeyValue("member", member).log("the member was removed, and stops");
+            LOG.atWarn()
+                    .addKeyValue("member", member)
+                    .log("member was removed from the cluster; stopping");
         } else {
             LOG.atError().addKeyValue("member", member).setCause(why).log("store fault");
         }

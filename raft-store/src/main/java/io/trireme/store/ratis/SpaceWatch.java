@@ -87,7 +87,7 @@ final class SpaceWatch {
         LOG.atWarn()
                 .addKeyValue("in-use-bytes", holding.space().inUseBytes())
                 .addKeyValue("quota-bytes", quota.bytes())
-                .log("there is space again: writes are taken");
+                .log("store is below its quota again; accepting writes");
     }
 
     private void round() {
@@ -107,7 +107,7 @@ final class SpaceWatch {
                     .or(() -> old)
                     .ifPresent(floor -> propose(new Command.Compact(floor), holding));
         } catch (StoreException e) {
-            LOG.atDebug().setCause(e).log("upkeep of space failed; the next round tries again");
+            LOG.atDebug().setCause(e).log("space maintenance failed; will retry");
         }
     }
 
@@ -118,13 +118,14 @@ final class SpaceWatch {
                     LOG.atWarn()
                             .addKeyValue("in-use-bytes", holding.space().inUseBytes())
                             .addKeyValue("quota-bytes", quota.bytes())
-                            .log("the quota is reached: writes are refused until there is space");
+                            .log(
+                                    "store quota reached; rejecting writes until you delete objects or raise quota-backend-bytes");
             case Command.DisarmAlarm _ -> logCleared(quota, holding);
             default ->
                     LOG.atDebug()
                             .addKeyValue("command", command)
                             .addKeyValue("revision", holding.head().revision())
-                            .log("history given up");
+                            .log("history compacted");
         }
     }
 }

@@ -151,7 +151,9 @@ class BackupFileTest {
             assertRefused("", Arrays.copyOf(content, length), "cut off at " + length);
         }
         assertRefused(
-                "is cut off or damaged: it has only 300 bytes", Arrays.copyOf(content, 300), "300");
+                "is truncated or damaged: it has only 300 bytes",
+                Arrays.copyOf(content, 300),
+                "300");
     }
 
     @Test
@@ -174,10 +176,10 @@ class BackupFileTest {
     @Test
     void aForeignFileIsCalledForeign() throws IOException {
         assertRefused(
-                "is no backup of a trireme store",
+                "is not a backup of a trireme store",
                 "apiVersion: v1\n".repeat(100).getBytes(StandardCharsets.UTF_8),
                 "text");
-        assertRefused("is no backup of a trireme store", new byte[0], "nothing");
+        assertRefused("is not a backup of a trireme store", new byte[0], "nothing");
     }
 
     @Test

@@ -94,7 +94,7 @@ class BackupDownloadIT {
                         () ->
                                 BackupDownload.fetch(
                                         door, wrong, LIMIT, OutputStream.nullOutputStream()));
-        assertTrue(refused.getMessage().contains("gives no backup"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("did not return a backup"), refused.getMessage());
     }
 
     private static void fetch(Path file) throws IOException {

@@ -11,7 +11,7 @@ final class DoorClientsTest {
     @Test
     void aCallWithoutAnAnswerIsNoMatterOfChannels() {
         assertSaid(
-                "no answer in time",
+                "request timed out",
                 Status.DEADLINE_EXCEEDED.withDescription(
                         "CallOptions deadline exceeded after 1.8s. [closed=[], open=[[…]]]"));
     }

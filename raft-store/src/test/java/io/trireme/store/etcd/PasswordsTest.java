@@ -60,7 +60,7 @@ class PasswordsTest {
                 List.of("%", base64("secret"), base64(OF_ETCD.replace("$10$", "$31$")))) {
             assertRefused(
                     Status.Code.INVALID_ARGUMENT,
-                    "etcdserver: the hashed password is no bcrypt hash of cost 4 to 14",
+                    "etcdserver: the hashed password is not a bcrypt hash of cost 4 to 14",
                     () -> Passwords.ready(text));
         }
     }

@@ -104,7 +104,7 @@ class DataFolderIT {
         StoreConfig config = writeSome(1);
         Path identity = config.dataFolder().resolve("member");
         Files.writeString(identity, Files.readString(identity).replaceFirst("[0-9]+", "999"));
-        assertRefused(config, "another format");
+        assertRefused(config, "a different format");
     }
 
     @Test
@@ -178,7 +178,7 @@ class DataFolderIT {
         Files.writeString(file, right.replaceAll("term=.*", "term=1x"));
         assertRefused(config, "no term");
         Files.writeString(file, right.replaceAll("votedFor=.*", "votedFor=somebody"));
-        assertRefused(config, "no member");
+        assertRefused(config, "not a member");
         Files.delete(file);
         assertRefused(config, "missing");
         Files.writeString(file, right);

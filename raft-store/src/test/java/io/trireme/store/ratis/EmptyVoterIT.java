@@ -166,7 +166,7 @@ class EmptyVoterIT {
         until(() -> empty.fault().isDone());
         assertInstanceOf(MemberRefusedException.class, empty.fault().join());
         String why = empty.status().fault().orElseThrow();
-        assertTrue(why.contains("its data are lost"), why);
+        assertTrue(why.contains("its data is lost"), why);
         assertTrue(why.contains(group.dataFolder(lost).toString()), why);
         assertEquals(StoreStatus.Role.STOPPED, empty.status().role());
         group.close(lost);
@@ -179,7 +179,7 @@ class EmptyVoterIT {
         assertInstanceOf(MembershipOutcome.Changed.class, leader.members().remove(lost));
         RatisStore removed = group.open(lost);
         until(() -> removed.fault().isDone());
-        assertTrue(removed.status().fault().orElseThrow().contains("goes on without it"));
+        assertTrue(removed.status().fault().orElseThrow().contains("is running without it"));
         group.close(lost);
 
         RatisStore joining = group.openWaiting(lost);
@@ -239,7 +239,7 @@ class EmptyVoterIT {
         Files.move(old, group.dataFolder(id));
         RatisStore outdated = group.open(id);
         until(() -> outdated.fault().isDone());
-        assertTrue(outdated.status().fault().orElseThrow().contains("another data folder"));
+        assertTrue(outdated.status().fault().orElseThrow().contains("another data directory"));
         group.close(id);
         assertAnotherFolderIsRefusedAfterReplacing(id);
     }
@@ -255,7 +255,7 @@ class EmptyVoterIT {
         Files.move(joined, group.dataFolder(id));
         RatisStore outdated = group.open(id);
         until(() -> outdated.fault().isDone());
-        assertTrue(outdated.status().fault().orElseThrow().contains("another data folder"));
+        assertTrue(outdated.status().fault().orElseThrow().contains("another data directory"));
     }
 
     /** Removes a member, takes it in again with an empty folder, and stops it. */

@@ -31,7 +31,7 @@ public record StoreTimeouts(
                 || !attempt.isPositive()
                 || request.compareTo(attempt) < 0
                 || !close.isPositive()) {
-            throw new IllegalArgumentException("the timeouts do not fit each other: " + attempt);
+            throw new IllegalArgumentException("the timeouts are inconsistent: " + attempt);
         }
     }
 }

@@ -50,7 +50,7 @@ public final class DataDisk {
         try {
             return new DataDisk(folder, Files.getFileStore(there), ROOM_MIN_BYTES);
         } catch (IOException e) {
-            throw new DataFolderException("data folder " + folder + " cannot be used: " + e, e);
+            throw new DataFolderException("data directory " + folder + " cannot be used: " + e, e);
         }
     }
 
@@ -58,7 +58,7 @@ public final class DataDisk {
         try {
             return new DiskSpace(disk.getUsableSpace(), disk.getTotalSpace());
         } catch (IOException e) {
-            throw new UncheckedIOException("the disk of " + folder + " cannot be looked at", e);
+            throw new UncheckedIOException("the disk of " + folder + " cannot be checked", e);
         }
     }
 
@@ -108,7 +108,7 @@ public final class DataDisk {
     }
 
     private String sentence(DiskSpace space) {
-        return "the disk of %s is full: %s has %d of %d MiB free%s; make room there, no data are damaged"
+        return "the disk of %s is full: %s has %d of %d MiB free%s; free up space there, no data is damaged"
                 .formatted(
                         folder,
                         disk,

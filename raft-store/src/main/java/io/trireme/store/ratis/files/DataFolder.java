@@ -71,7 +71,7 @@ public final class DataFolder {
             folder.requireServable();
         } catch (IOException e) {
             throw new DataFolderException(
-                    "data folder " + folder.root + " cannot be used: " + e, e);
+                    "data directory " + folder.root + " cannot be used: " + e, e);
         }
         return folder;
     }
@@ -80,7 +80,7 @@ public final class DataFolder {
     public static DataFolder existing(Path root) {
         if (!Files.isRegularFile(root.resolve(IDENTITY))) {
             throw new DataFolderException(
-                    root + " has no file 'member': it is no data folder of a store");
+                    root + " has no file 'member': it is not a store's data directory");
         }
         return new DataFolder(root);
     }
@@ -98,7 +98,7 @@ public final class DataFolder {
                 || !lines.get(1).startsWith(CLUSTER)
                 || !lines.get(2).startsWith(MEMBER)) {
             throw new DataFolderException(
-                    "data folder %s is of another format or its file 'member' is damaged"
+                    "data directory %s has an unknown format or its file 'member' is damaged"
                             .formatted(root));
         }
         requireServable();
@@ -164,11 +164,11 @@ public final class DataFolder {
         }
         if (!isOfAnother(found, expected)) {
             throw new DataFolderException(
-                    "data folder %s is of another format (%s) than this version's (%s), or its file 'member' is damaged"
+                    "data directory %s has a different format (%s) than this version's (%s), or its file 'member' is damaged"
                             .formatted(root, found.isEmpty() ? "none" : found.getFirst(), FORMAT));
         }
         throw new DataFolderException(
-                "data folder %s belongs to %s, %s, but this is %s, %s; check its name, cluster-id and data-dir"
+                "data directory %s belongs to %s, %s, but this is %s, %s; check its name, cluster-id and data-dir"
                         .formatted(
                                 root,
                                 found.get(1),
@@ -182,7 +182,7 @@ public final class DataFolder {
             Path mark = root.resolve(name);
             if (Files.exists(mark)) {
                 throw new DataFolderException(
-                        "data folder %s is not served: %s; move it away, remove the member if it still is one, and add it with an empty folder"
+                        "data directory %s cannot be used: %s; move it away, remove the member if it is still listed, and add it again with an empty directory"
                                 .formatted(root, Files.readString(mark).strip()));
             }
         }
@@ -212,9 +212,9 @@ public final class DataFolder {
         try (Stream<Path> files = Files.list(root)) {
             if (files.anyMatch(file -> !file.equals(claim))) {
                 throw new DataFolderException(
-                        "data folder "
+                        "data directory "
                                 + root
-                                + " is not empty and has no file 'member': it is not a store's");
+                                + " is not empty and has no file 'member': it is not a store's data directory");
             }
         }
     }

@@ -49,7 +49,7 @@ public record Enrollment(UUID folder, boolean joins, boolean takesPart) {
             // Decision 0009: an empty folder would take this one's place, and nobody be asked.
             LOG.atWarn()
                     .addKeyValue("folder", folder)
-                    .log("the member was taken in: take join out of its configuration");
+                    .log("member has joined; remove `join: true` from server.yaml");
         }
         return now;
     }
@@ -116,6 +116,6 @@ public record Enrollment(UUID folder, boolean joins, boolean takesPart) {
 
     private static DataFolderException damaged(Path file, Exception cause) {
         return new DataFolderException(
-                "the data folder is damaged: " + file + " is not whole", cause);
+                "the data directory is damaged: " + file + " is incomplete", cause);
     }
 }

@@ -32,7 +32,7 @@ public final class LogLock implements AutoCloseable {
                 return lock;
             }
             throw new DataFolderException(
-                    "data folder " + folder + " is in use: a server runs on it; stop it first");
+                    "data directory " + folder + " is in use: a server runs on it; stop it first");
         } catch (IOException | RuntimeException e) {
             Closing.after(e, lock.channel);
             throw e;

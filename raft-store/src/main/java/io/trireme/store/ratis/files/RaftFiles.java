@@ -59,7 +59,7 @@ public final class RaftFiles {
         var files = new RaftFiles(group.resolve("current"));
         long checkpoint = Snapshots.newestIndex(group.resolve("sm"));
         if (!Files.isDirectory(files.folder)) {
-            throw damaged(group, "it has no folder 'current'");
+            throw damaged(group, "it has no directory 'current'");
         }
         files.checkVote(members, changed);
         files.checkLog(applied, checkpoint);
@@ -84,7 +84,7 @@ public final class RaftFiles {
         boolean possible =
                 members.contains(votedFor) || (changed && StoreConfig.isMemberId(votedFor));
         if (!votedFor.isEmpty() && !possible) {
-            throw damaged(file, "it names a vote for '" + votedFor + "', who is no member");
+            throw damaged(file, "it names a vote for '" + votedFor + "', which is not a member");
         }
     }
 
@@ -121,7 +121,8 @@ public final class RaftFiles {
         LogSegmentFile file = LogSegmentFile.read(segment.file());
         long last = Math.max(segment.start() - 1, file.lastIndex());
         if (segment.isDamaged(file)) {
-            throw damaged(segment.file(), "entry %d does not fit its checksum".formatted(last + 1));
+            throw damaged(
+                    segment.file(), "entry %d does not match its checksum".formatted(last + 1));
         }
         return last;
     }
@@ -144,7 +145,7 @@ public final class RaftFiles {
             LOG.atWarn()
                     .addKeyValue("file", open.file())
                     .addKeyValue("entry", Math.max(open.start(), file.lastIndex() + 1))
-                    .log("an entry that was being appended at a crash was cut off");
+                    .log("truncated a log entry that a crash left incomplete");
         }
     }
 
@@ -185,8 +186,7 @@ public final class RaftFiles {
             LogSegmentFile file = LogSegmentFile.read(segment.file());
             if (segment.isDamaged(file)) {
                 throw damaged(
-                        segment.file(),
-                        "an entry behind %d is damaged".formatted(file.lastIndex()));
+                        segment.file(), "an entry after %d is damaged".formatted(file.lastIndex()));
             }
             for (LogEntryProto entry : file.entries()) {
                 if (entry.getIndex() > next) {

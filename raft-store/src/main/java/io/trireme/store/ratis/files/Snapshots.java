@@ -152,7 +152,7 @@ public final class Snapshots implements StateMachineStorage {
     public static TermIndex entryOf(Path checkpoint) {
         Matcher name = NAME.matcher(checkpoint.getFileName().toString());
         if (!name.matches()) {
-            throw new IllegalArgumentException(checkpoint + " is no checkpoint");
+            throw new IllegalArgumentException(checkpoint + " is not a checkpoint");
         }
         return TermIndex.valueOf(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)));
     }

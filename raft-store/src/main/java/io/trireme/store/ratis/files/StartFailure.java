@@ -60,7 +60,7 @@ public final class StartFailure {
             case MemberRefusedException e -> e.getMessage();
             case DataFolderException e -> e.getMessage();
             case DiskFullException e -> e.getMessage();
-            default -> "the store met a fault: " + fault;
+            default -> "fatal store error: " + fault;
         };
     }
 

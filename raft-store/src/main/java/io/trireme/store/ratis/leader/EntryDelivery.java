@@ -126,9 +126,9 @@ public final class EntryDelivery {
             }
         }
         if (mayBeApplied) {
-            throw new StoreException.OutcomeUnknown("no answer from the leader in time", cause);
+            throw new StoreException.OutcomeUnknown("no response from the leader in time", cause);
         }
-        throw new StoreException.Unavailable("no leader answered in time", cause);
+        throw new StoreException.Unavailable("no leader responded in time", cause);
     }
 
     private Optional<RaftPeerId> leader(boolean mayBeApplied) {
@@ -136,7 +136,8 @@ public final class EntryDelivery {
             return channel.leader();
         } catch (IOException e) {
             throw mayBeApplied
-                    ? new StoreException.OutcomeUnknown("this member stopped before the answer", e)
+                    ? new StoreException.OutcomeUnknown(
+                            "this member stopped before the response arrived", e)
                     : new StoreException.Unavailable("this member is stopping", e);
         }
     }

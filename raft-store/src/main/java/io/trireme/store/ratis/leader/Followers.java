@@ -76,8 +76,7 @@ public final class Followers {
         if (emptied.add(follower.getId())) {
             LOG.atError()
                     .addKeyValue("peer", follower.getId())
-                    .log(
-                            "a member has lost its data; remove it, and add it again as one that joins");
+                    .log("a member has lost its data; remove it, and add it again with join: true");
         }
     }
 
@@ -138,7 +137,7 @@ public final class Followers {
     void noteSilence(RaftPeerId peer, long silence) {
         if (silence < silentMillis) {
             if (missed.remove(peer)) {
-                LOG.atInfo().addKeyValue("peer", peer).log("peer answers again");
+                LOG.atInfo().addKeyValue("peer", peer).log("peer is reachable again");
             }
             // A leader counts its followers as silent from before its term; they get time to
             // answer.
@@ -147,7 +146,7 @@ public final class Followers {
                     .addKeyValue("peer", peer)
                     .addKeyValue("silent-millis", silence)
                     .addKeyValue("reason", failures.getOrDefault(peer, "none known"))
-                    .log("peer does not answer; it is tried again until it does");
+                    .log("peer is unreachable; retrying");
         }
     }
 

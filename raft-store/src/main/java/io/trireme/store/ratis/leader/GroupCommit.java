@@ -124,7 +124,7 @@ public final class GroupCommit {
                                 server,
                                 request,
                                 new ResourceUnavailableException(
-                                        "entries of %d bytes wait".formatted(waitingBytes))));
+                                        "%d bytes of entries are queued".formatted(waitingBytes))));
             }
             waiting.add(proposal);
             waitingBytes += proposal.sizeBytes();
@@ -287,7 +287,7 @@ public final class GroupCommit {
         if (failure != null) {
             var cause =
                     failure.getMessage() == null
-                            ? new TimeoutException("the log has not taken the entries in time")
+                            ? new TimeoutException("the log has not accepted the entries in time")
                             : failure;
             sent.forEach(one -> one.answer().complete(refusal(server, one.request(), cause)));
         } else if (reply.isSuccess()) {

@@ -86,9 +86,9 @@ public final class LeaderLoss {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (GroupMismatchException e) {
-            LOG.debug("a leader sends entries to a member that is in no group yet", e);
+            LOG.debug("received entries before joining a Raft group", e);
         } catch (IOException | RuntimeException e) {
-            LOG.atWarn().setCause(e).log("no early election; the election timeout will do");
+            LOG.atWarn().setCause(e).log("early election failed; waiting for the election timeout");
         } finally {
             looking.set(false);
         }
@@ -166,7 +166,7 @@ public final class LeaderLoss {
         LOG.atInfo()
                 .addKeyValue("member", self)
                 .addKeyValue("leader", leader)
-                .log("the leader's process ended; standing for election");
+                .log("the leader's process exited; starting an election");
         // What a leader sends that hands its leadership on.
         own.server()
                 .startLeaderElection(

@@ -54,7 +54,7 @@ public final class OwnDivision {
     public static String requireAddress(RaftServer.Division division, RaftPeerId member)
             throws IOException {
         return findAddress(division, member)
-                .orElseThrow(() -> new IOException(member + " is no member"));
+                .orElseThrow(() -> new IOException(member + " is not a member"));
     }
 
     /** What begins a request that one member sends another. */

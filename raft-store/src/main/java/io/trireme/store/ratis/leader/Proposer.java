@@ -122,7 +122,7 @@ public final class Proposer implements AutoCloseable {
             if (waiting.size() >= limits.waitingMax()
                     || waitingBytes + size > limits.waitingBytesMax()) {
                 throw new StoreException.Overloaded(
-                        "%d requests of %d bytes wait already"
+                        "%d requests of %d bytes are already queued"
                                 .formatted(waiting.size(), waitingBytes));
             }
             waiting.add(call);
@@ -238,7 +238,8 @@ public final class Proposer implements AutoCloseable {
             return Deadlines.limit(call.answer(), left).get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException.OutcomeUnknown("interrupted while waiting for the answer", e);
+            throw new StoreException.OutcomeUnknown(
+                    "interrupted while waiting for the response", e);
         } catch (ExecutionException e) {
             throw switch (e.getCause()) {
                 case TimeoutException late -> givenUp(call, late);
@@ -260,12 +261,12 @@ public final class Proposer implements AutoCloseable {
         try {
             if (waiting.remove(call)) {
                 waitingBytes -= call.sizeBytes();
-                return new StoreException.Unavailable("no leader answered in time");
+                return new StoreException.Unavailable("no leader responded in time");
             }
         } finally {
             lock.unlock();
         }
-        return new StoreException.OutcomeUnknown("no answer from the leader in time", cause);
+        return new StoreException.OutcomeUnknown("no response from the leader in time", cause);
     }
 
     /** Refuses further calls; those that wait or are in flight are still answered. */

@@ -154,7 +154,7 @@ public final class ReadIndex {
                     askOnce(question, asked(leader.get(), first));
                 }
                 if (now - end > 0 || now - leaderless > 0) {
-                    throw new StoreException.Unavailable("no leader answered in time");
+                    throw new StoreException.Unavailable("no leader responded in time");
                 }
                 if (!question.index.isDone() && !first) {
                     signal.await(seen, RETRY_NANOS);

@@ -78,7 +78,7 @@ public final class Admission {
             LOG.atInfo()
                     .addKeyValue("member", self)
                     .addKeyValue("plan", plan)
-                    .log("a member with an empty folder asks its peers whether it is new");
+                    .log("data directory is empty; asking peers whether this member is new");
         }
         return switch (plan) {
             case FirstStart.Found _ -> Answer.ADMITTED;
@@ -119,9 +119,10 @@ public final class Admission {
             }
             return groups.contains(group)
                     ? answer(peer, admin.info(peer))
-                    : new FirstStart.Silent("it is of another cluster: its cluster-id differs");
+                    : new FirstStart.Silent(
+                            "it belongs to another cluster: its cluster-id differs");
         } catch (IOException | RuntimeException e) {
-            LOG.atDebug().addKeyValue("peer", peer).setCause(e).log("a peer does not answer");
+            LOG.atDebug().addKeyValue("peer", peer).setCause(e).log("peer is not responding");
             return new FirstStart.Silent(PeerFailure.sentence(e));
         }
     }
@@ -130,7 +131,7 @@ public final class Admission {
         List<RaftPeer> members = StoredPeers.peers(reply.getConf().orElseThrow());
         if (members.stream().noneMatch(one -> votes(one, peer.getId()))) {
             // What it is part of is only itself.
-            return new FirstStart.Silent("it waits itself to be taken into a cluster");
+            return new FirstStart.Silent("it is itself waiting to join a cluster");
         }
         RoleInfoProto role = reply.getRoleInfoProto();
         boolean leads = role.getRole() == RaftPeerRole.LEADER;
@@ -173,7 +174,7 @@ public final class Admission {
             LOG.atDebug()
                     .addKeyValue("leader", leader)
                     .setCause(e)
-                    .log("the leader did not answer");
+                    .log("the leader did not respond");
             return Answer.UNKNOWN;
         }
     }

@@ -88,7 +88,7 @@ public final class GroupAdmin {
                                 .build());
         if (!reply.isSuccess()) {
             throw reply.getException() == null
-                    ? new IOException("the leader did not take the entry")
+                    ? new IOException("the leader did not accept the entry")
                     : reply.getException();
         }
         return reply.getMessage();
@@ -132,7 +132,7 @@ public final class GroupAdmin {
                         : send(leader, Calls.TRANSFER_LEADERSHIP, request);
         if (!reply.isSuccess()) {
             throw reply.getException() == null
-                    ? new IOException("leadership was not handed on")
+                    ? new IOException("leadership was not transferred")
                     : reply.getException();
         }
     }
@@ -144,7 +144,7 @@ public final class GroupAdmin {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
         } catch (TimeoutException e) {
-            throw new IOException("the change of members is not done yet", e);
+            throw new IOException("the membership change has not finished yet", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw (IOException) new InterruptedIOException("interrupted").initCause(e);

@@ -37,8 +37,8 @@ sealed interface JoinProbe {
         if (reply.getConf().map(RaftConfigurationProto::getPeersCount).orElse(0) > 0
                 && !follows(reply, leader)) {
             return new NotWaiting(
-                    ("%s at %s does not wait to be taken in: it has members of its own; start it"
-                                    + " with an empty data folder, as one that joins")
+                    ("%s at %s is not waiting to join: it already belongs to a cluster;"
+                                    + " start it with an empty data directory and join: true")
                             .formatted(id, candidate.address()));
         }
         return new Waiting(

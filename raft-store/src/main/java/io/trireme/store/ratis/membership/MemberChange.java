@@ -72,7 +72,7 @@ sealed interface MemberChange {
             if (silent.isPresent()) {
                 return new Denied(
                         Refusal.UNHEALTHY,
-                        "member %s does not answer the leader; bring it back or remove it first"
+                        "member %s is not responding to the leader; bring it back or remove it first"
                                 .formatted(silent.get().id()));
             }
             return with(group, candidate);
@@ -93,7 +93,8 @@ sealed interface MemberChange {
                 return missing(id);
             }
             if (!found.get().learner()) {
-                return new Denied(Refusal.NOT_A_LEARNER, "member " + id + " votes already");
+                return new Denied(
+                        Refusal.NOT_A_LEARNER, "member " + id + " is already a voting member");
             }
             long lag = group.lag().getOrDefault(id, Long.MAX_VALUE);
             if (!group.answers(found.get()) || lag > LAG_MAX_ENTRIES) {
@@ -101,7 +102,7 @@ sealed interface MemberChange {
                         Refusal.NOT_IN_SYNC,
                         group.answers(found.get()) && lag < Long.MAX_VALUE
                                 ? "member %s is %d entries behind".formatted(id, lag)
-                                : "member %s does not answer the leader".formatted(id));
+                                : "member %s is not responding to the leader".formatted(id));
             }
             var voter = new Member(id, found.get().address(), found.get().clientUrl(), false);
             List<Member> voters = new ArrayList<>(group.voters());
@@ -164,7 +165,7 @@ sealed interface MemberChange {
             List<Member> voters = rest.stream().filter(member -> !member.learner()).toList();
             if (voters.isEmpty()) {
                 return new Denied(
-                        Refusal.NOT_ENOUGH_MEMBERS, "member " + id + " is the last that votes");
+                        Refusal.NOT_ENOUGH_MEMBERS, "member " + id + " is the last voting member");
             }
             return group.quorumOf(voters) ? new Next(rest) : unhealthy();
         }
@@ -200,6 +201,7 @@ sealed interface MemberChange {
 
     private static Denied unhealthy() {
         return new Denied(
-                Refusal.UNHEALTHY, "the members that answer now would be no quorum afterwards");
+                Refusal.UNHEALTHY,
+                "the reachable members would not form a quorum after this change");
     }
 }

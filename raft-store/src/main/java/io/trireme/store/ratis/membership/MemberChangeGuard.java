@@ -46,7 +46,7 @@ public final class MemberChangeGuard {
         if (!busy.compareAndSet(false, true)) {
             return CompletableFuture.failedFuture(
                     new ReconfigurationInProgressException(
-                            "another change of members is under way"));
+                            "another membership change is in progress"));
         }
         CompletableFuture<RaftClientReply> answer;
         try {
@@ -83,7 +83,7 @@ public final class MemberChangeGuard {
             Long match = matches.get(id.toString());
             if (match == null) {
                 throw new ReconfigurationInProgressException(
-                        "how far the log of " + id + " has come is not known yet");
+                        "the replication progress of " + id + " is not known yet");
             }
             long lag = committed - match;
             if (lag > MemberChange.LAG_MAX_ENTRIES) {
@@ -100,7 +100,7 @@ public final class MemberChangeGuard {
                 || !whole(current.getAllPeers(RaftPeerRole.LISTENER))
                         .equals(whole(planned.getListenersInCurrentConf()))) {
             throw new SetConfigurationException(
-                    "the members are not those that the change was planned on: they are "
+                    "the membership changed after this change was planned; the members are "
                             + current);
         }
     }

@@ -27,17 +27,21 @@ final class PeerFailure {
                 // Who refuses a certificate may just hang up.
                 .orElseGet(
                         () ->
-                                "it takes the connection and does not answer (%s): are both certificates of the same authority, and both clocks right?"
+                                "connected but got no response (%s); check that both certificates are from the same CA and that both clocks are correct"
                                         .formatted(root));
     }
 
     private static Optional<String> known(Throwable cause, Throwable root) {
         return switch (cause) {
-            case UnknownHostException _ -> Optional.of("no machine of this name is known");
+            case UnknownHostException _ -> Optional.of("the host name does not resolve");
             case SocketTimeoutException _ ->
-                    Optional.of("no connection in time: is the machine up, and the port open?");
+                    Optional.of(
+                            "connection timed out; check that the machine is up and the port is open");
             case ConnectException e ->
-                    Optional.of("no connection (" + e.getMessage() + "): does its server run?");
+                    Optional.of(
+                            "cannot connect ("
+                                    + e.getMessage()
+                                    + "); check that its server is running");
             case ServerNotReadyException _ -> Optional.of("it is starting or stopping");
             case SSLException _ -> Optional.of(tls(root));
             case GeneralSecurityException _ -> Optional.of(tls(root));
@@ -46,6 +50,7 @@ final class PeerFailure {
     }
 
     private static String tls(Throwable root) {
-        return "TLS fails (%s): are certificate, authority and clock right?".formatted(root);
+        return "TLS handshake failed (%s); check the certificate, the CA and the clock"
+                .formatted(root);
     }
 }

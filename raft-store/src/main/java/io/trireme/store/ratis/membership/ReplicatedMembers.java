@@ -123,14 +123,14 @@ public final class ReplicatedMembers implements Members {
             try {
                 return JoinProbe.of(admin.info(peer), candidate, leader());
             } catch (GroupMismatchException e) {
-                LOG.debug("a candidate knows another group", e);
+                LOG.debug("the joining server belongs to another Raft group", e);
                 return new JoinProbe.NotWaiting(
-                        "the server at " + candidate.address() + " is of another cluster");
+                        "the server at " + candidate.address() + " belongs to another cluster");
             } catch (IOException e) {
                 if (System.nanoTime() > deadline) {
-                    LOG.atDebug().setCause(e).log("a candidate does not answer");
+                    LOG.atDebug().setCause(e).log("the joining server is not responding");
                     return new JoinProbe.NotWaiting(
-                            "nobody waits at %s; start the new member first, then add it"
+                            "no server is waiting to join at %s; start the new member first, then add it"
                                     .formatted(candidate.address()));
                 }
                 pause(leaders.signal().changes());
@@ -185,11 +185,14 @@ public final class ReplicatedMembers implements Members {
             } catch (ReconfigurationTimeoutException e) {
                 // A machine that writes its copy of a large state may say nothing for a while.
                 if (!(change instanceof MemberChange.Add(var member)) || !answersSoon(member)) {
-                    LOG.atInfo().addKeyValue("member", change.id()).setCause(e).log("not taken in");
+                    LOG.atInfo()
+                            .addKeyValue("member", change.id())
+                            .setCause(e)
+                            .log("member not added");
                     return Optional.of(
                             new Refused(
                                     Refusal.NOT_WAITING,
-                                    "member " + change.id() + " does not answer the leader"));
+                                    "member " + change.id() + " is not responding to the leader"));
                 }
                 attempts.last = e;
             } catch (LearnerLagsException e) {
@@ -197,7 +200,7 @@ public final class ReplicatedMembers implements Members {
                 return Optional.of(new Refused(Refusal.NOT_IN_SYNC, e.getMessage()));
             } catch (IOException e) {
                 attempts.last = e;
-                LOG.atDebug().setCause(e).log("members are not changed yet");
+                LOG.atDebug().setCause(e).log("membership change not applied yet");
             }
             pause(seen, attempts.pauseNanos);
         }
@@ -236,7 +239,8 @@ public final class ReplicatedMembers implements Members {
         StoreException failure() {
             return sent
                     ? new StoreException.OutcomeUnknown(
-                            "the change of members is not known to be done; look at the list", last)
+                            "the outcome of the membership change is unknown; check the member list",
+                            last)
                     : new StoreException.Unavailable("no leader changed the members in time", last);
         }
     }
@@ -349,7 +353,7 @@ public final class ReplicatedMembers implements Members {
             LOG.atInfo()
                     .addKeyValue("member", peer.getId())
                     .addKeyValue("why", e.getMessage())
-                    .log("a member does not answer");
+                    .log("member is not responding");
             return false;
         }
     }

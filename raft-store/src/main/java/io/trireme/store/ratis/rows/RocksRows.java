@@ -131,7 +131,7 @@ public final class RocksRows implements Rows, AutoCloseable {
         if (unfinished) {
             LOG.atWarn()
                     .addKeyValue("folder", folder)
-                    .log("an entry was being written at a crash: its state is made anew");
+                    .log("a crash interrupted applying an entry; rebuilding the state");
             Path empty = folder.resolveSibling(folder.getFileName() + ".empty");
             Files.createDirectories(empty);
             replace(empty);

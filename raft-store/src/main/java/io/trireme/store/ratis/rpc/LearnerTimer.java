@@ -29,7 +29,7 @@ final class LearnerTimer {
         for (Thread timer : interrupt(division)) {
             try {
                 if (!timer.join(limit)) {
-                    throw new IOException(timer.getName() + " does not end");
+                    throw new IOException(timer.getName() + " did not stop");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -53,10 +53,10 @@ public final class RaftSettings {
         var group = RaftGroup.valueOf(groupId(config), stored.orElseGet(() -> firstPeers(config)));
         if (group.getPeer(RaftPeerId.valueOf(config.self())) == null) {
             throw new DataFolderException(
-                    ("%s is not among the members that %s knows: it was removed, or stopped while it"
-                                    + " was taken in; remove it if it still is a member,"
-                                    + " start it with an empty data folder, as one that joins,"
-                                    + " and add it again")
+                    ("%s is not among the members that %s knows: it was removed, or"
+                                    + " stopped while it was joining; remove it if it is still a member,"
+                                    + " start it with an empty data directory and join: true, and add it"
+                                    + " again")
                             .formatted(config.self(), config.dataFolder()));
         }
         return group;

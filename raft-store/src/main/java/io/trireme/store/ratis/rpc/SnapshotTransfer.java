@@ -52,7 +52,7 @@ final class SnapshotTransfer {
             // Ratis gives a chunk the latest term that it knows of. Who got one with a successor's
             // would take this member for that term's leader, and refuse the real one.
             if (chunk.getLeaderTerm() != term || !appender.isRunning()) {
-                throw new IOException("this member no longer leads term " + term);
+                throw new IOException("this member is no longer the leader of term " + term);
             }
             long begun = System.nanoTime();
             InstallSnapshotReplyProto reply = send(chunk);
@@ -61,7 +61,7 @@ final class SnapshotTransfer {
             }
             if (reply.getResult() != InstallSnapshotResult.SUCCESS) {
                 appender.onFollowerTerm(reply.getTerm());
-                throw new IOException("the snapshot was refused: " + reply.getResult());
+                throw new IOException("the snapshot was rejected: " + reply.getResult());
             }
             LockSupport.parkNanos(Math.min(System.nanoTime() - begun, PAUSE_NANOS_MAX));
         }

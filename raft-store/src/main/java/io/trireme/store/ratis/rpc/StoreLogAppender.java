@@ -118,7 +118,7 @@ final class StoreLogAppender extends LogAppenderBase {
                 LOG.atWarn()
                         .addKeyValue("peer", getFollowerId())
                         .addKeyValue("reason", e)
-                        .log("entries or a snapshot were not sent; it is tried again");
+                        .log("failed to send entries or a snapshot; retrying");
             }
             failed(kind, e);
         }
@@ -190,7 +190,7 @@ final class StoreLogAppender extends LogAppenderBase {
             LOG.atLevel(isRunning() ? Level.ERROR : Level.DEBUG)
                     .addKeyValue("peer", getFollowerId())
                     .setCause(e)
-                    .log("an answer was not taken in");
+                    .log("failed to process a response");
         }
     }
 

@@ -123,7 +123,7 @@ final class BackgroundWork implements AutoCloseable {
         TermIndex entry = Applied.decode(state.rows().readOnly(fresh, Applied.ROW)).orElseThrow();
         snapshots.finish(fresh, entry);
         trigger.made(mark);
-        LOG.atInfo().addKeyValue("entry", entry).log("checkpoint made");
+        LOG.atInfo().addKeyValue("entry", entry).log("checkpoint created");
     }
 
     /** Asks for the deletion of all that the floor gave up by the time it begins. */
@@ -188,7 +188,7 @@ final class BackgroundWork implements AutoCloseable {
         thread.shutdown();
         try {
             if (!thread.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                LOG.atWarn().log("background work on the state did not end in time");
+                LOG.atWarn().log("background work on the state did not finish in time");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

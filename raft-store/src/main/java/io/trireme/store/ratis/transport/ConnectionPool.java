@@ -142,7 +142,7 @@ final class ConnectionPool implements AutoCloseable {
     private synchronized Exchange release(Connection connection) throws ProtocolException {
         Exchange exchange = busy.remove(connection);
         if (exchange == null) {
-            throw new ProtocolException(address + " sent an answer for which nobody waits");
+            throw new ProtocolException(address + " sent an unexpected response");
         }
         idle.push(connection);
         return exchange;

@@ -69,7 +69,7 @@ public final class PeerClient implements AutoCloseable {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof TimeoutException
                     ? new TimeoutIOException(
-                            "no answer from %s in %d ms".formatted(address, limit.toMillis()))
+                            "no response from %s in %d ms".formatted(address, limit.toMillis()))
                     : IOUtils.toIOException(e);
         }
     }

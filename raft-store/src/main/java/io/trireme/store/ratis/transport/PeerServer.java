@@ -79,7 +79,7 @@ public final class PeerServer implements AutoCloseable {
                 admit(new Connection(listener.accept(), messageBytesMax));
             } catch (IOException e) {
                 if (!listener.isClosed()) {
-                    LOG.atWarn().setCause(e).log("connections of peers cannot be accepted");
+                    LOG.atWarn().setCause(e).log("cannot accept peer connections");
                     LockSupport.parkNanos(ACCEPT_RETRY.toNanos());
                 }
             }
@@ -92,7 +92,7 @@ public final class PeerServer implements AutoCloseable {
             LOG.atWarn()
                     .addKeyValue("peer", connection)
                     .addKeyValue("limit", CONNECTIONS_MAX)
-                    .log("too many connections of peers");
+                    .log("peer connection limit reached");
             connection.close();
             return;
         }
@@ -109,7 +109,7 @@ public final class PeerServer implements AutoCloseable {
             handshakes.remove(connection);
             connections.remove(connection);
             connection.close();
-            throw new IOException("the system gives no more threads", e);
+            throw new IOException("cannot create a thread for a peer connection", e);
         }
     }
 
@@ -122,9 +122,12 @@ public final class PeerServer implements AutoCloseable {
             }
             serve(connection, routes.get());
         } catch (ProtocolException | RuntimeException e) {
-            LOG.atWarn().addKeyValue("peer", connection).setCause(e).log("a connection is cut");
+            LOG.atWarn()
+                    .addKeyValue("peer", connection)
+                    .setCause(e)
+                    .log("closing a peer connection");
         } catch (IOException e) {
-            LOG.atDebug().addKeyValue("peer", connection).setCause(e).log("a connection ended");
+            LOG.atDebug().addKeyValue("peer", connection).setCause(e).log("peer connection closed");
         } finally {
             connections.remove(connection);
         }
@@ -138,7 +141,8 @@ public final class PeerServer implements AutoCloseable {
                 var _ = answer.thenAccept(connection::send);
                 request = connection.read();
                 if (!answer.isDone()) {
-                    throw new ProtocolException("a call came before the last was answered");
+                    throw new ProtocolException(
+                            "received a call before the previous one completed");
                 }
             }
         } finally {

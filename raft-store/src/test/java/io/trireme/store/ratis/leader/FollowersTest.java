@@ -42,9 +42,7 @@ final class FollowersTest {
             followers.noteSilence(PEER, silence);
         }
         assertEquals(
-                List.of(
-                        "peer does not answer; it is tried again until it does",
-                        "peer answers again"),
+                List.of("peer is unreachable; retrying", "peer is reachable again"),
                 logged.list.stream().map(ILoggingEvent::getMessage).toList());
     }
 }

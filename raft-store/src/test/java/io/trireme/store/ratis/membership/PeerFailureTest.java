@@ -22,17 +22,17 @@ class PeerFailureTest {
         Map<Throwable, String> sentences =
                 Map.of(
                         new ConnectException("Connection refused"),
-                        "does its server run?",
+                        "check that its server is running",
                         new SocketTimeoutException("Connect timed out"),
-                        "no connection in time",
+                        "connection timed out",
                         new ServerNotReadyException("s2"),
                         "starting or stopping",
                         new UnknownHostException("s2"),
-                        "no machine of this name",
+                        "the host name does not resolve",
                         new IOException("io exception", expired),
                         "NotAfter: yesterday",
                         new IOException("Connection reset by peer"),
-                        "same authority");
+                        "same CA");
         sentences.forEach(
                 (failure, part) -> {
                     String sentence = PeerFailure.sentence(failure);

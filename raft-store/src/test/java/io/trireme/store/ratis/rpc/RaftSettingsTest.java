@@ -29,7 +29,7 @@ class RaftSettingsTest {
                         () -> RaftSettings.group(config, Optional.of(others)));
 
         assertTrue(
-                refused.getMessage().contains("start it with an empty data folder"),
+                refused.getMessage().contains("start it with an empty data directory"),
                 refused::toString);
     }
 }
