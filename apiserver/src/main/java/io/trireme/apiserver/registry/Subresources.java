@@ -128,6 +128,7 @@ final class Subresources {
         merge(changed, binding.path("metadata"), "labels");
         var status =
                 changed.get("status") instanceof ObjectNode s ? s : changed.putObject("status");
+        status.remove("nominatedNodeName");
         setScheduled(status, now);
         return changed;
     }
