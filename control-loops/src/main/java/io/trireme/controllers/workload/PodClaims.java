@@ -16,7 +16,14 @@ public final class PodClaims {
 
     /** All of a pod's claims, in the order of its volumes. */
     public static List<ObjectKey> of(Pod pod) {
-        return volumes(pod).stream().flatMap(volume -> claim(pod, volume).stream()).toList();
+        List<Volume> volumes = volumes(pod);
+        for (Volume one : volumes) {
+            // The scheduler asks for every pod, and most have no claim.
+            if (one.getPersistentVolumeClaim() != null || one.getEphemeral() != null) {
+                return volumes.stream().flatMap(volume -> claim(pod, volume).stream()).toList();
+            }
+        }
+        return List.of();
     }
 
     /** The volumes of a pod. */

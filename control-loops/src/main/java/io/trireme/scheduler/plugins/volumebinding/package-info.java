@@ -1,0 +1,10 @@
+/**
+ * The claims of a pod: the node affinity of bound volumes, and claims that get a volume once the
+ * node is known ({@code WaitForFirstConsumer}).
+ *
+ * <p>Reserve assumes the chosen volumes in memory, so that the next pod does not take them. PreBind
+ * reserves them in the API, or writes the node onto a claim for its external provisioner, and waits
+ * until the claims are bound. Each write names the version that was read. What a leader wrote
+ * before it died leads its successor to the same volumes.
+ */
+package io.trireme.scheduler.plugins.volumebinding;
