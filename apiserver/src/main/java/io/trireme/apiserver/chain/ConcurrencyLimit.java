@@ -14,11 +14,16 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The step that bounds concurrent requests: seats from flow control, and a count of streams. */
 final class ConcurrencyLimit {
     private final Semaphore streams;
+
+    /** Counted apart, so that users' watches cannot keep nodes from seeing their pods. */
+    private final Semaphore nodeStreams;
+
     private final AtomicLong readOnlyCount;
     private final AtomicLong mutatingCount;
 
     ConcurrencyLimit(RequestLimits limits, LabelledMetrics metrics) {
         this.streams = new Semaphore(limits.watchesMax());
+        this.nodeStreams = new Semaphore(limits.watchesMax());
         var gauge =
                 metrics.gauge(
                         "apiserver_current_inflight_requests",
@@ -64,9 +69,10 @@ final class ConcurrencyLimit {
                 || user.name().equals(User.SCHEDULER_NAME)) {
             return Permit.NONE;
         }
-        if (!streams.tryAcquire()) {
+        var free = user.in(User.NODES) ? nodeStreams : streams;
+        if (!free.tryAcquire()) {
             throw FlowControl.tooManyRequests();
         }
-        return streams::release;
+        return free::release;
     }
 }

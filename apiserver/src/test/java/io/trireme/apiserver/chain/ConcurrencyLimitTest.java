@@ -95,6 +95,16 @@ final class ConcurrencyLimitTest {
     }
 
     @Test
+    void nodesHaveALimitOfWatchesThatOthersCannotUseUp() throws Exception {
+        enter("GET", WATCH, SOMEBODY);
+        var watch = enter("GET", WATCH, NODE);
+        assertRejected("GET", WATCH, NODE);
+        watch.close();
+        assertRejected("GET", WATCH, SOMEBODY);
+        enter("GET", WATCH, NODE);
+    }
+
+    @Test
     void watchesHaveTheirOwnLimitWhichSparesTheControlPlane() throws Exception {
         var watch = enter("GET", WATCH, SOMEBODY);
         assertRejected("GET", WATCH, SOMEBODY);
