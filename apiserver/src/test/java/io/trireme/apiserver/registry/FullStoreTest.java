@@ -87,6 +87,28 @@ final class FullStoreTest {
     }
 
     @Test
+    void aPodOfTheLargestSizeIsDeletedGracefully() throws Exception {
+        String pods = "/api/v1/namespaces/default/pods";
+        String pod =
+                "{'metadata':{'name':'%s','finalizers':['a.io/f','b.io/f']},'spec':{'nodeName':'n','containers':[{'name':'c','image':'i','args':['%s']}]}}";
+        post(201, "/api/v1/namespaces/default/serviceaccounts", "{'metadata':{'name':'default'}}");
+        post(201, pods, pod.formatted("a", ""));
+        int room = (3 << 19) - registry.get(pods + "/a").body().length();
+        post(201, pods, pod.formatted("p", "x".repeat(room)));
+        String status = "{'status':{'phase':'Succeeded','message':'stopped'}}";
+        patch(413, pods + "/p/status", status);
+
+        delete(pods + "/p");
+        patch(413, pods + "/p", "{'metadata':{'labels':{'more':'x'}}}");
+        patch(200, pods + "/p/status", status);
+        delete(pods + "/p?gracePeriodSeconds=0");
+        patch(200, pods + "/p", "{'metadata':{'finalizers':['b.io/f']}}");
+        patch(200, pods + "/p", "{'metadata':{'finalizers':null}}");
+
+        assertEquals(404, registry.get(pods + "/p").status());
+    }
+
+    @Test
     void smallLeasesAreRenewedAndNodesMayCreateTheirs() throws Exception {
         String lease = "{'metadata':{'name':'a'}}";
         post(201, LEASES.formatted("default"), lease);

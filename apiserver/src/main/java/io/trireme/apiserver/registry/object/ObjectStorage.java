@@ -31,6 +31,9 @@ public final class ObjectStorage {
     /** The largest object, as with etcd. */
     static final int OBJECT_BYTES_MAX = 3 << 19;
 
+    /** Room above the limit for what deletion adds: its timestamp, finalizers, a last status. */
+    private static final int TERMINATING_EXTRA_BYTES = 128 << 10;
+
     private final Store store;
     private final Runnable fenceRefused;
 
@@ -65,7 +68,8 @@ public final class ObjectStorage {
     /**
      * Creates (expected zero) or replaces an object.
      *
-     * @param overQuota whether the write may go ahead in a full store; asked only then
+     * @param overQuota whether the write may go ahead in a full store, or take a terminating object
+     *     above the size limit; asked only then
      */
     public Outcome put(
             Bytes key,
@@ -74,7 +78,8 @@ public final class ObjectStorage {
             Attached attached,
             Optional<Fence> f,
             BooleanSupplier overQuota) {
-        if (json.length > OBJECT_BYTES_MAX) {
+        if (json.length > OBJECT_BYTES_MAX
+                && !(fitsAsTerminating(json) && overQuota.getAsBoolean())) {
             throw Failures.tooLarge(OBJECT_BYTES_MAX);
         }
         var lease = attached.life().map(SharedLease::next).orElse(LeaseId.NONE);
@@ -85,6 +90,11 @@ public final class ObjectStorage {
             attached.life().ifPresent(life -> life.lost(lease));
         }
         return outcome;
+    }
+
+    private static boolean fitsAsTerminating(byte[] json) {
+        return json.length <= OBJECT_BYTES_MAX + TERMINATING_EXTRA_BYTES
+                && ObjectMeta.deleting(StoredObject.of(json, Revision.ZERO).tree());
     }
 
     public Outcome delete(Bytes key, Revision expected, Attached attached, Optional<Fence> fence) {
