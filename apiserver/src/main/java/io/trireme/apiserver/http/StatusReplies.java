@@ -89,9 +89,7 @@ public final class StatusReplies implements FailureReplies {
         return new ApiStatus(
                 507,
                 "InsufficientStorage",
-                "the store has reached its quota (quota-backend-bytes): nothing can be created or"
-                        + " enlarged until objects are deleted or history is compacted; reads and"
-                        + " deletes go on, and writes do by themselves when there is space again",
+                "the store has reached its quota: delete objects until it is below 90% of the quota, or raise quota-backend-bytes on all servers; reads and deletes still work",
                 Optional.empty());
     }
 

@@ -99,6 +99,8 @@ final class StatusRepliesTest {
         assertEquals(507, full.status());
         assertFalse(full.headers().has("Retry-After"));
         assertTrue(text(full).contains("\"reason\":\"InsufficientStorage\""), text(full));
+        assertTrue(text(full).contains("delete objects until it is below 90%"), text(full));
+        assertTrue(text(full).contains("raise quota-backend-bytes on all servers"), text(full));
     }
 
     @Test
