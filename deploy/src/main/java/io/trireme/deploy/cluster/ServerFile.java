@@ -38,7 +38,8 @@ final class ServerFile {
         ClusterLayout layout = cluster.layout();
         Path folder = cluster.folder();
         return """
-               # Written by `trireme up`; every key is explained in deploy/three-nodes/server.yaml.
+               # Every `trireme up` overwrites this file. To change a key, stop the server and run
+               # `trireme server --config FILE --key=value`. Keys: deploy/three-nodes/server.yaml.
                name: %s
                cluster-id: %s
                data-dir: %s

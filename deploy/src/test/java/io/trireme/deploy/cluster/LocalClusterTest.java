@@ -62,6 +62,18 @@ final class LocalClusterTest {
         assertEquals(10, ports.size());
     }
 
+    @Test
+    void serverFileWarnsThatEditsAreOverwritten() throws IOException {
+        Path file = open(ANY).configurationFile("server-1");
+        String written = Files.readString(file);
+        Files.writeString(file, written + "quota-backend-bytes: 16MiB\n");
+
+        open(ANY);
+
+        assertEquals(written, Files.readString(file));
+        assertTrue(written.startsWith("# Every `trireme up` overwrites this file."), written);
+    }
+
     private static Shape withRuntime(NodeRuntime runtime, Optional<Boolean> uplink) {
         return new Shape(
                 Optional.empty(), Optional.empty(), Optional.of(0), Optional.of(runtime), uplink);
