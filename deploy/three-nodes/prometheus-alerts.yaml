@@ -70,7 +70,7 @@ groups:
         expr: trireme_certificate_expiration_timestamp_seconds - time() < 21 * 86400
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}: see Renewing certificates."
+          summary: "{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}: see Renew certificates in docs/operations.md."
       - alert: TriremeApiErrors
         expr: sum(rate(apiserver_request_total{code=~"5.."}[5m])) / sum(rate(apiserver_request_total[5m])) > 0.05
         for: 5m

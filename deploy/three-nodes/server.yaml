@@ -140,7 +140,7 @@ etcd-bind: 127.0.0.1:2379
 # The keys below are named after kube-controller-manager's flags and must be equal on all servers.
 
 # The controllers to run: "*" enables all that are not listed, -NAME disables one. Default: all.
-# control-loops/README.md lists them.
+# docs/kubernetes-compatibility.md lists them.
 # controllers: ["*", -ttl-after-finished-controller]
 
 # A node that has not renewed its Lease for this long becomes NotReady and is tainted. The second key applies to

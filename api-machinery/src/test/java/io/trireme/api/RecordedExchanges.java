@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The recorded requests and answers of a real server, which lie beside the project where there are
- * any: see /work/shared/kubernetes-1.36/README.md. Where the folder is absent, nothing is read.
+ * Requests and responses recorded from a Kubernetes API server. They are not in the repository; see
+ * {@link Recordings}.
  */
 public final class RecordedExchanges {
     private static final JsonMapper JSON = new JsonMapper();

@@ -37,10 +37,10 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 
 /**
- * The steps of deploy/three-nodes on one machine: {@code trireme pki} as its README has it, the
- * files that each machine gets and no others, its {@code server.yaml}, three processes of {@code
- * trireme server --config}, and the commands of an operator. Addresses are as there, each machine
- * with its own and the same ports on all, but of loopback.
+ * The steps of docs/install.md on one machine: {@code trireme pki} as that page has it, the files
+ * that each machine gets and no others, its {@code server.yaml}, three processes of {@code trireme
+ * server --config}, and the commands of an operator. Addresses are as there, each machine with its
+ * own and the same ports on all, but of loopback.
  */
 final class ThreeNodesIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -152,7 +152,7 @@ final class ThreeNodesIT {
         return addresses;
     }
 
-    /** The keys of the store, as step 4 reaches it. */
+    /** The keys of the store, read with the operator's certificate. */
     private String etcdctl(HostPort door) throws IOException, InterruptedException {
         var client = ClusterPki.etcdClient(folder.resolve("pki"));
         var process =
@@ -199,10 +199,9 @@ final class ThreeNodesIT {
         }
     }
 
-    /** Step 1. */
     private void makeCertificates() throws IOException {
-        String readme = Files.readString(Path.of("three-nodes", "README.md"));
-        var command = Pattern.compile("\\./trireme (pki (?:.*\\\\\n)+.*)").matcher(readme);
+        String page = Files.readString(Path.of("../docs/install.md"));
+        var command = Pattern.compile("\\./trireme (pki (?:.*\\\\\n)+.*)").matcher(page);
         assertTrue(command.find());
         String text = command.group(1).replace("\\\n", " ");
         text = replaced(text, "--dir pki", "--dir " + folder.resolve("pki"));

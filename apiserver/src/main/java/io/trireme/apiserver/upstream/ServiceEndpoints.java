@@ -18,8 +18,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Where a Service is reached: the address and port of one of its endpoints, as this server's watch
- * caches know them (DESIGN §4: no service proxy is asked). Whether that address may be dialled is
- * for {@code AllowedDestinations} to say. Any thread may ask; nothing is kept.
+ * caches know them (no service proxy is involved). Whether that address may be dialled is for
+ * {@code AllowedDestinations} to say. Any thread may ask; nothing is kept.
  */
 public final class ServiceEndpoints {
     private static final GroupResource SERVICES = new GroupResource("", "services");

@@ -5,7 +5,10 @@ import static io.trireme.chaos.nodes.TestNamespace.await;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.chaos.cluster.TriremeScript;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -13,11 +16,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * {@code deploy/examples/web.yaml} and kubectl's commands for running pods, as a user tries them.
@@ -32,7 +38,7 @@ final class ExampleApplicationIT {
 
     @Test
     void clientReachesEveryReplicaByName() throws Exception {
-        namespace.createExample();
+        runReadmeCommands();
         Set<String> greetings =
                 namespace.client().pods().withLabel("app", "web").list().getItems().stream()
                         .map(pod -> "hello from " + pod.getMetadata().getName())
@@ -66,6 +72,33 @@ final class ExampleApplicationIT {
                         .exec("client", "cat", "/etc/resolv.conf")
                         .lines()
                         .collect(Collectors.toSet()));
+    }
+
+    /** Each command is retried, as a user on a busy machine would retry it. */
+    private void runReadmeCommands() throws IOException {
+        Path readme = TriremeScript.require().script().resolveSibling("README.md");
+        List<String> commands =
+                Files.readAllLines(readme).stream()
+                        .filter(line -> line.startsWith("    kubectl "))
+                        .map(line -> line.replaceFirst(" #.*", "").strip())
+                        .toList();
+        assertFalse(commands.isEmpty(), "the README has no kubectl example");
+        for (String command : commands) {
+            String[] arguments =
+                    Stream.of(command.split(" +"))
+                            .skip(1)
+                            .map(
+                                    word ->
+                                            word.endsWith(".yaml")
+                                                    ? readme.resolveSibling(word).toString()
+                                                    : word)
+                            .toArray(String[]::new);
+            await().untilAsserted(
+                            () -> {
+                                var result = namespace.kubectl().run(arguments);
+                                assertEquals(0, result.exit(), result::describe);
+                            });
+        }
     }
 
     /** kubectl streams over WebSockets, or over SPDY when it is older or told to. */

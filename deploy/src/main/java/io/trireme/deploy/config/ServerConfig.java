@@ -20,7 +20,7 @@ import java.util.SortedMap;
 
 /**
  * The configuration of one server: {@code trireme server --config FILE}. Documented key by key in
- * {@code deploy/three-nodes/server.yaml}.
+ * {@code docs/configuration.md}.
  *
  * @param name this server's name, one of the keys of {@code members}
  * @param clusterId names the cluster; a data folder of another cluster is refused

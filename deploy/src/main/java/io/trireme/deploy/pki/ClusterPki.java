@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * authorities; the authorities' keys stay with the operator.
  */
 public final class ClusterPki {
-    /** Where each server is reached on its own machine; step 4 of deploy/three-nodes needs it. */
+    /** Where each server is reached on its own machine; the operator's commands use these. */
     private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
 
     private static final List<String> SERVICE_NAMES =

@@ -51,7 +51,7 @@ class EmbeddedControlPlaneIT {
     }
 
     @Test
-    void readmeShowsTheExampleThatRuns() throws Exception {
+    void manualShowsTheExampleThatRuns() throws Exception {
         String source =
                 Files.readString(
                         Path.of(
@@ -62,6 +62,6 @@ class EmbeddedControlPlaneIT {
                         .indent(4)
                         .replaceAll("(?m)^ +$", "");
 
-        assertTrue(Files.readString(Path.of("README.md")).contains(example), example);
+        assertTrue(Files.readString(Path.of("../docs/java-api.md")).contains(example), example);
     }
 }
