@@ -106,6 +106,14 @@ public interface Store extends AutoCloseable {
 
     StoreStatus status();
 
+    /**
+     * The cluster version as far as this member has applied the log. Read from memory, also without
+     * a quorum; it never decreases.
+     */
+    default ClusterVersion clusterVersion() {
+        return ClusterVersion.INITIAL;
+    }
+
     /** Hands leadership on if this member leads, stops, and frees the data folder. */
     @Override
     void close();

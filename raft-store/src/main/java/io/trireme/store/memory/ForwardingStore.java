@@ -3,6 +3,7 @@ package io.trireme.store.memory;
 import io.trireme.store.Alarm;
 import io.trireme.store.AnswerSpace;
 import io.trireme.store.Backup;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.CompactionOutcome;
 import io.trireme.store.HashOutcome;
 import io.trireme.store.KeyRange;
@@ -88,6 +89,11 @@ public abstract class ForwardingStore implements Store {
     @Override
     public StoreSpace space() {
         return store.space();
+    }
+
+    @Override
+    public ClusterVersion clusterVersion() {
+        return store.clusterVersion();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.trireme.store.memory;
 import io.trireme.store.Alarm;
 import io.trireme.store.AnswerSpace;
 import io.trireme.store.Backup;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.CompactionOutcome;
 import io.trireme.store.HashOutcome;
 import io.trireme.store.KeyRange;
@@ -164,6 +165,11 @@ public final class InMemoryStore implements Store {
     @Override
     public Members members() {
         return new LoneMember(SELF);
+    }
+
+    @Override
+    public ClusterVersion clusterVersion() {
+        return ClusterVersion.CURRENT;
     }
 
     @Override

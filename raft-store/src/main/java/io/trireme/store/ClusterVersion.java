@@ -1,0 +1,34 @@
+package io.trireme.store;
+
+/**
+ * The replicated version of a cluster: every member supports everything that it stands for. A log
+ * command, stored format or peer message may be used only once the cluster has reached the version
+ * that introduced it. The version never decreases.
+ */
+public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
+    /** The first release, which stores no version. */
+    public static final ClusterVersion INITIAL = new ClusterVersion(1);
+
+    /** The highest version that this build supports. */
+    public static final ClusterVersion CURRENT = new ClusterVersion(2);
+
+    public ClusterVersion {
+        if (value < 1) {
+            throw new IllegalArgumentException("a cluster version is at least 1, not " + value);
+        }
+    }
+
+    public boolean isAtLeast(ClusterVersion other) {
+        return value >= other.value;
+    }
+
+    @Override
+    public int compareTo(ClusterVersion other) {
+        return Integer.compare(value, other.value);
+    }
+
+    @Override
+    public String toString() {
+        return Integer.toString(value);
+    }
+}
