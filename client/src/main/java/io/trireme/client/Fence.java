@@ -16,7 +16,7 @@ public record Fence(String namespace, String lease, String token) {
         requireNonNull(namespace, "namespace");
         requireNonNull(lease, "lease");
         if (token.isEmpty() || !token.chars().allMatch(c -> c >= '0' && c <= '9')) {
-            throw new IllegalArgumentException("fence token is no resourceVersion: " + token);
+            throw new IllegalArgumentException("fence token is not a resourceVersion: " + token);
         }
     }
 

@@ -98,7 +98,7 @@ record Controller(
             log.atInfo()
                     .addKeyValue("controller", loop.name())
                     .addKeyValue("resources", caches.unsynced())
-                    .log("controller waits for its caches");
+                    .log("waiting for the controller's caches to sync");
         }
     }
 }

@@ -49,9 +49,9 @@ public record ControllerManagerConfig(
             for (String name : disabled) {
                 if (!Controllers.NAMES.contains(name)) {
                     throw new IllegalArgumentException(
-                            "no controller is called "
+                            "unknown controller "
                                     + name
-                                    + "; there are "
+                                    + "; the controllers are "
                                     + String.join(", ", Controllers.NAMES));
                 }
             }

@@ -35,7 +35,7 @@ final class ControllerTerm {
             InstantSource clock,
             MetricRegistry metrics) {
         ApiClient fenced = client.withFence(fence);
-        log.atInfo().addKeyValue("controllers", controllers.size()).log("controllers begin");
+        log.atInfo().addKeyValue("controllers", controllers.size()).log("starting controllers");
         return new ControllerTerm(
                 controllers.stream()
                         .map(
@@ -56,7 +56,7 @@ final class ControllerTerm {
         try {
             for (RestartingThread thread : threads) {
                 if (!thread.join(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())))) {
-                    log.atWarn().addKeyValue("thread", thread).log("controller does not stop");
+                    log.atWarn().addKeyValue("thread", thread).log("controller did not stop");
                 }
             }
         } catch (InterruptedException _) {

@@ -89,11 +89,11 @@ final class StandbyWarmUp implements AutoCloseable {
             }
             return present.isPresent();
         } catch (ApiClientException e) {
-            log.atDebug().addKeyValue("reason", e.getMessage()).log("rehearsed write was refused");
+            log.atDebug().addKeyValue("reason", e.getMessage()).log("warm-up write was rejected");
             // Its holder may have renewed it just now; other refusals would be the same again.
             return !e.isConflict() && !e.isUnavailable();
         } catch (ApiUnreachableException e) {
-            log.atDebug().addKeyValue("reason", e.getMessage()).log("no write was rehearsed");
+            log.atDebug().addKeyValue("reason", e.getMessage()).log("warm-up write failed");
             return false;
         }
     }
@@ -108,7 +108,7 @@ final class StandbyWarmUp implements AutoCloseable {
             log.atWarn()
                     .addKeyValue("controller", one.loop().name())
                     .setCause(e)
-                    .log("controller cannot rehearse");
+                    .log("controller warm-up failed");
         } finally {
             turn.release();
         }
@@ -133,7 +133,7 @@ final class StandbyWarmUp implements AutoCloseable {
         }
 
         private static ApiUnreachableException unreachable() {
-            return ApiUnreachableException.withoutEffect("a rehearsal reaches no server", null);
+            return ApiUnreachableException.withoutEffect("a warm-up has no API server", null);
         }
 
         @Override

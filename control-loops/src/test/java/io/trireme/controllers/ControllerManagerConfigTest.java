@@ -50,7 +50,6 @@ class ControllerManagerConfigTest {
         assertTrue(
                 refusal.getMessage()
                         .startsWith(
-                                "no controller is called no-controller; there are "
-                                        + "deployment-controller, "));
+                                "unknown controller no-controller; the controllers are" + " deployment-controller, "));
     }
 }

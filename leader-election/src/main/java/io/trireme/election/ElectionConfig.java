@@ -32,7 +32,7 @@ public record ElectionConfig(
         if (leaseDuration.toSeconds() < 1
                 || !leaseDuration.equals(Duration.ofSeconds(leaseDuration.toSeconds()))) {
             throw new IllegalArgumentException(
-                    "lease duration of no whole seconds " + leaseDuration);
+                    "lease duration must be whole seconds: " + leaseDuration);
         }
         if (renewDeadline.compareTo(leaseDuration) >= 0) {
             throw new IllegalArgumentException(

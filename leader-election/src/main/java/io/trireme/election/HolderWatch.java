@@ -56,7 +56,7 @@ final class HolderWatch implements AutoCloseable {
         try {
             return rivals.holdBack(Leadership.holderName(lastHolder));
         } catch (RuntimeException e) {
-            log.atDebug().setCause(e).log("preferred candidates are unknown, holds nothing back");
+            log.atDebug().setCause(e).log("cannot determine the preferred candidates; acquiring without delay");
             return Duration.ZERO;
         }
     }
@@ -71,7 +71,7 @@ final class HolderWatch implements AutoCloseable {
             log.atWarn()
                     .addKeyValue("holder", identity)
                     .setCause(e)
-                    .log("holder cannot be watched, its lease will be waited out");
+                    .log("cannot watch the lease holder; waiting for its lease to expire");
         }
     }
 

@@ -177,7 +177,7 @@ public final class LeaderElector implements AutoCloseable {
         log.atError()
                 .addKeyValue("lease", config.leaseName())
                 .setCause(fault)
-                .log("elector failed, ends its term and goes on");
+                .log("leader elector failed; ending its term and retrying");
         election.failed(System.nanoTime());
         election.resign();
     }
@@ -187,7 +187,7 @@ public final class LeaderElector implements AutoCloseable {
                 .addKeyValue("lease", config.leaseName())
                 .addKeyValue("identity", config.identity())
                 .addKeyValue("token", fence.token())
-                .log("leads");
+                .log("acquired leadership");
         publish();
         events.began(election.observed().lease());
         try {
@@ -196,7 +196,7 @@ public final class LeaderElector implements AutoCloseable {
             log.atError()
                     .addKeyValue("lease", config.leaseName())
                     .setCause(e)
-                    .log("leader's work did not start, leaves the lease to others");
+                    .log("leader's work failed to start; releasing the lease");
             election.resign();
         }
     }
@@ -208,7 +208,7 @@ public final class LeaderElector implements AutoCloseable {
         log.atInfo()
                 .addKeyValue("lease", config.leaseName())
                 .addKeyValue("identity", config.identity())
-                .log("leads no longer");
+                .log("lost leadership");
         events.ended();
         try {
             listener.stopped();
@@ -216,7 +216,7 @@ public final class LeaderElector implements AutoCloseable {
             log.atError()
                     .addKeyValue("lease", config.leaseName())
                     .setCause(e)
-                    .log("leader's work did not stop well");
+                    .log("leader's work did not stop cleanly");
         }
     }
 

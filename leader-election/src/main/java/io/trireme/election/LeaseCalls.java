@@ -129,7 +129,7 @@ final class LeaseCalls {
                 .addKeyValue("lease", config.leaseName())
                 .addKeyValue("call", call)
                 .addKeyValue("reason", failure.toString())
-                .log("lease could not be reached");
+                .log("cannot access the lease; retrying");
     }
 
     private void succeeded(String call) {
@@ -138,7 +138,7 @@ final class LeaseCalls {
             log.atInfo()
                     .addKeyValue("lease", config.leaseName())
                     .addKeyValue("call", call)
-                    .log("lease can be reached again");
+                    .log("lease is accessible again");
         }
     }
 

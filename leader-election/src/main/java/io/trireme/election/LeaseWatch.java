@@ -107,7 +107,7 @@ final class LeaseWatch implements AutoCloseable {
                 .addKeyValue("lease", config.leaseName())
                 .addKeyValue("reason", failure.toString())
                 .setCause(understood ? null : failure)
-                .log("watch of the lease broke");
+                .log("lease watch failed");
     }
 
     /** The thread ends soon after; nothing waits for it. */

@@ -115,7 +115,7 @@ public final class RemoteDiscovery implements AutoCloseable {
         } catch (RuntimeException e) {
             log.atError()
                     .setCause(e)
-                    .log("discovery of remote APIs met a fault, it is tried again");
+                    .log("discovery of aggregated APIs failed; retrying");
             return false;
         }
     }
@@ -230,7 +230,7 @@ public final class RemoteDiscovery implements AutoCloseable {
             log.atDebug()
                     .addKeyValue("api", api.name())
                     .addKeyValue("reason", e.getMessage())
-                    .log("a remote API did not tell what it serves");
+                    .log("cannot fetch the discovery document of an aggregated API");
             return Optional.empty();
         }
     }

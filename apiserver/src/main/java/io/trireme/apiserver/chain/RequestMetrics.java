@@ -29,7 +29,7 @@ final class RequestMetrics {
         total =
                 metrics.counter(
                         "apiserver_request_total",
-                        "Requests, by what they were for and how they were answered.",
+                        "Number of requests, by verb, resource and response code.",
                         "verb",
                         "dry_run",
                         "group",
@@ -42,7 +42,7 @@ final class RequestMetrics {
         duration =
                 metrics.histogram(
                         "apiserver_request_duration_seconds",
-                        "Time until a request was answered whole.",
+                        "Time until the response to a request was complete.",
                         DURATION_SECONDS,
                         "verb",
                         "dry_run",

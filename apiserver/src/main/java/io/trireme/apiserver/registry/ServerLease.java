@@ -111,7 +111,7 @@ final class ServerLease {
         log.atInfo()
                 .addKeyValue("key", key.toUtf8())
                 .addKeyValue("lease", lease)
-                .log("address claimed for the Service kubernetes");
+                .log("address published as an endpoint of the kubernetes Service");
     }
 
     /** Gives the claim back; the key goes with the lease. */

@@ -212,7 +212,7 @@ final class Upkeep implements AutoCloseable {
             if (!roundNow(WITHDRAWAL_MAX)) {
                 log.atWarn()
                         .addKeyValue("limit", WITHDRAWAL_MAX)
-                        .log("endpoint not taken out in time, it will expire");
+                        .log("endpoint was not removed in time; it will expire");
             }
         };
     }

@@ -115,7 +115,7 @@ final class PolicyBootstrap implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             failure = "failed: " + e.getMessage();
-            LOG.atError().addKeyValue("plan", plan.name()).setCause(e).log("bootstrap ended badly");
+            LOG.atError().addKeyValue("plan", plan.name()).setCause(e).log("bootstrap failed");
         }
     }
 

@@ -20,14 +20,14 @@ public record Network(InetAddress address, int prefixBits) {
         int slash = text.indexOf('/');
         var address = IpLiteral.parse(slash < 0 ? text : text.substring(0, slash));
         if (address.isEmpty()) {
-            throw new IllegalArgumentException("\"" + text + "\" is no network");
+            throw new IllegalArgumentException("\"" + text + "\" is not a network");
         }
         int all = address.get().getAddress().length * 8;
         try {
             int bits = slash < 0 ? all : Integer.parseInt(text.substring(slash + 1));
             return new Network(address.get(), bits);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("\"" + text + "\" is no network", e);
+            throw new IllegalArgumentException("\"" + text + "\" is not a network", e);
         }
     }
 

@@ -68,7 +68,7 @@ final class Tunnel implements ApiReply.Conversation {
             // What the client sent last is for the other server all the same.
             if (client.isClientGone()
                     && !sent.await(closingMax.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.atDebug().log("tunnel was closed before all was taken that its client sent");
+                LOG.atDebug().log("tunnel closed before the backend read all client data");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -114,7 +114,7 @@ final class Tunnel implements ApiReply.Conversation {
             connection.shutdownOutput();
             sent.countDown();
             if (!ended.await(closingMax.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.atDebug().log("tunnel was closed, its client had ended before");
+                LOG.atDebug().log("tunnel closed after its client disconnected");
             }
         } catch (IOException e) {
             LOG.atDebug().addKeyValue("reason", e.getMessage()).log("tunnel broke");

@@ -44,7 +44,7 @@ public final class UpstreamTls {
         try {
             return new UpstreamTls(context(trust(authorities), identity), true, Optional.empty());
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalArgumentException("the authorities cannot be used", e);
+            throw new IllegalArgumentException("the CA certificates cannot be used", e);
         }
     }
 
@@ -53,7 +53,7 @@ public final class UpstreamTls {
         try {
             return new UpstreamTls(context(null, identity), true, Optional.empty());
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalArgumentException("the authorities of the JDK cannot be used", e);
+            throw new IllegalArgumentException("the JDK's trusted CAs cannot be used", e);
         }
     }
 

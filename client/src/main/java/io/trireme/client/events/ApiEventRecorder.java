@@ -291,7 +291,7 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
             if (!flush(flushMax)) {
                 writer.interrupt();
                 if (!writer.join(CLOSE_LIMIT)) {
-                    log.atWarn().addKeyValue("component", component).log("writer does not end");
+                    log.atWarn().addKeyValue("component", component).log("event writer did not stop");
                 }
             }
         } catch (InterruptedException _) {
@@ -304,7 +304,7 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
             log.atWarn()
                     .addKeyValue("component", component)
                     .addKeyValue("events", left.size())
-                    .log("events dropped, there was no time to write them");
+                    .log("events dropped at shutdown");
         }
     }
 

@@ -35,9 +35,9 @@ final class WholeBody implements BodySubscriber<WholeBody> {
         try {
             return whole.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
-            throw new HttpTimeoutException("the answer began and did not end in time");
+            throw new HttpTimeoutException("timed out reading the response body");
         } catch (ExecutionException e) {
-            throw new IOException("the answer broke off: " + e.getCause().getMessage(), e);
+            throw new IOException("the response was interrupted: " + e.getCause().getMessage(), e);
         } finally {
             if (!whole.isDone()) {
                 var _ = subscription.thenAccept(Flow.Subscription::cancel);

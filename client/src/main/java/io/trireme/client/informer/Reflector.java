@@ -172,7 +172,7 @@ final class Reflector<T extends HasMetadata> {
         if (guardClosed.get()) {
             log.atInfo()
                     .addKeyValue("resource", name)
-                    .log("server does not end its initial events, lists instead");
+                    .log("server did not finish the initial watch events; falling back to a list");
             initialEventsSupported = false;
         } else {
             // A server that stops ends its watches; the next one may end its initial events.

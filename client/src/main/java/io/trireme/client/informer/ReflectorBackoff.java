@@ -70,7 +70,7 @@ final class ReflectorBackoff {
                 .addKeyValue("reason", failure.getMessage())
                 .addKeyValue("pause", pause)
                 .setCause(understood ? null : failure)
-                .log("list or watch failed, will go on");
+                .log("list or watch failed, will retry");
         sleep.sleep(pause);
     }
 

@@ -217,7 +217,7 @@ public final class SharedInformers implements AutoCloseable {
         try {
             var left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
             if (!thread.join(left)) {
-                log.atWarn().addKeyValue("thread", thread).log("thread does not end");
+                log.atWarn().addKeyValue("thread", thread).log("informer thread did not stop");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

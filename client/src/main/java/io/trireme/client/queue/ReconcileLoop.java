@@ -96,7 +96,7 @@ public final class ReconcileLoop<K> implements AutoCloseable {
                             .addKeyValue("loop", name)
                             .addKeyValue("key", key)
                             .addKeyValue("reason", e.getMessage())
-                            .log("lost a race, will look again");
+                            .log("reconcile conflict, will retry");
             case ApiClientException _, ApiUnreachableException _ ->
                     log.atWarn()
                             .addKeyValue("loop", name)
@@ -129,7 +129,7 @@ public final class ReconcileLoop<K> implements AutoCloseable {
         long deadline = System.nanoTime() + limit.toNanos();
         for (var thread : running) {
             if (!thread.join(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())))) {
-                log.atWarn().addKeyValue("loop", name).log("a worker does not end");
+                log.atWarn().addKeyValue("loop", name).log("worker did not stop");
                 return false;
             }
         }

@@ -77,7 +77,7 @@ public final class RestartingThread {
             log.atError()
                     .addKeyValue("thread", thread.getName())
                     .setCause(e)
-                    .log("thread failed, will go on");
+                    .log("thread failed; restarting");
             return false;
         }
     }

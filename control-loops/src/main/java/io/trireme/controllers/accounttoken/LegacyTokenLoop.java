@@ -138,13 +138,13 @@ public final class LegacyTokenLoop {
                 secrets.patch(ObjectKey.of(secret), PatchType.MERGE, Map.of("metadata", metadata));
         log.atInfo()
                 .addKeyValue("secret", ObjectKey.of(secret))
-                .log("service account token ended, unused for a year");
+                .log("service account token invalidated after a year without use");
     }
 
     private void delete(Secret secret) throws InterruptedException {
         boolean _ = secrets.delete(secret, DeleteOptions.onlyVersion(secret));
         log.atInfo()
                 .addKeyValue("secret", ObjectKey.of(secret))
-                .log("service account token deleted, ended a year ago");
+                .log("service account token deleted a year after its invalidation");
     }
 }

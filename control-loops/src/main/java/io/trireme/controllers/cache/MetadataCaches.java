@@ -211,7 +211,7 @@ public final class MetadataCaches implements AutoCloseable {
             } catch (RuntimeException e) {
                 log.atWarn()
                         .addKeyValue("reason", e.toString())
-                        .log("resources of the server are unknown, will ask again");
+                        .log("API discovery failed; will retry");
             }
             Thread.sleep(pause);
         }

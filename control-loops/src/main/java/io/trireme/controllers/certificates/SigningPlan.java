@@ -60,7 +60,7 @@ sealed interface SigningPlan {
             CertificateSigningRequest request, Instant authorityEnd, Instant now) {
         if (!now.isBefore(authorityEnd)) {
             throw new IllegalStateException(
-                    "the certificate of the cluster's authority ended at "
+                    "the cluster CA's certificate expired at "
                             + authorityEnd
                             + "; nothing can be signed");
         }

@@ -175,7 +175,7 @@ public final class QueueLoop<K> implements ControlLoop {
                         .addKeyValue("loop", name)
                         .addKeyValue("key", key)
                         .addKeyValue("reason", e.toString())
-                        .log("rehearsal came to an early end");
+                        .log("warm-up stopped early");
             }
         }
     }

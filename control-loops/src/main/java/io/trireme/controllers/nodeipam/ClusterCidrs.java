@@ -76,8 +76,7 @@ public record ClusterCidrs(List<Block> blocks, List<IpRange> reserved) {
                                                         new IllegalArgumentException(
                                                                 "\""
                                                                         + text
-                                                                        + "\" is no range such as"
-                                                                        + " 10.244.0.0/16")))
+                                                                        + "\" is not a range such as 10.244.0.0/16")))
                 .toList();
     }
 

@@ -59,7 +59,7 @@ class PodCidrPlanTest {
 
     @Test
     void wrongRangesAreRefused() {
-        assertTrue(refusal("10.244.0.0").contains("is no range such as"));
+        assertTrue(refusal("10.244.0.0").contains("is not a range such as"));
         assertTrue(refusal("10.244.0.0/25").contains("cannot get a /24 of 10.244.0.0/25"));
         assertTrue(refusal("10.0.0.0/7").contains("1 to 65536"));
         assertTrue(refusal("10.1.0.0/16", "10.2.0.0/16").contains("one of each family"));

@@ -194,7 +194,7 @@ public final class CacheFeed implements AutoCloseable {
             lock.unlock();
         }
         report("the watch cache stopped: " + cause);
-        log.atError().setCause(cause).log("watch cache feed stopped by a fault");
+        log.atError().setCause(cause).log("watch cache feed stopped after an unexpected error");
         // Last, since whoever is told may end the process.
         fault.complete(cause);
     }

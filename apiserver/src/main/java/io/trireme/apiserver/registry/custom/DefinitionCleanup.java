@@ -167,7 +167,7 @@ public final class DefinitionCleanup implements Chore {
                     delete.get();
                 } catch (ExecutionException e) {
                     if (!(e.getCause() instanceof RuntimeException cause)) {
-                        throw new IllegalStateException("a delete ended in a fault", e.getCause());
+                        throw new IllegalStateException("a delete failed unexpectedly", e.getCause());
                     }
                     note(cause);
                 }

@@ -189,7 +189,7 @@ final class AllocationRepair implements Chore {
                     .addKeyValue("service", path)
                     .addKeyValue("has", claimed)
                     .addKeyValue("holder", text(entry))
-                    .log("two Services have one address or node port");
+                    .log("two Services have the same cluster IP or node port; recreate one of them");
         }
         return foreign;
     }
@@ -251,7 +251,7 @@ final class AllocationRepair implements Chore {
             log.atInfo()
                     .addKeyValue("service", path)
                     .addKeyValue("repaired", claimed)
-                    .log("what a Service holds was written down anew");
+                    .log("repaired the allocation records of a Service");
         }
     }
 }

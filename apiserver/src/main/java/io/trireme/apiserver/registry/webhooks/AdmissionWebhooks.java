@@ -140,7 +140,7 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
                 verdicts.add(verdict.get());
             }
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a webhook could not be asked", e.getCause());
+            throw new IllegalStateException("webhook call failed", e.getCause());
         }
         verdicts.forEach(one -> one.warnings().forEach(request.warnings()::add));
         for (var verdict : verdicts) {
@@ -220,7 +220,7 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
         log.atWarn()
                 .addKeyValue("webhook", webhook.name())
                 .addKeyValue("reason", why)
-                .log("write goes on without the answer of a webhook");
+                .log("webhook call failed; failing open");
         return Optional.empty();
     }
 

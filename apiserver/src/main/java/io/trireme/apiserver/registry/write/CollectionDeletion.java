@@ -51,7 +51,7 @@ public final class CollectionDeletion {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException cause
                     ? cause
-                    : new IllegalStateException("a delete ended in a fault", e.getCause());
+                    : new IllegalStateException("a delete failed unexpectedly", e.getCause());
         }
     }
 

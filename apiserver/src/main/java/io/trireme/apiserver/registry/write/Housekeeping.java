@@ -138,7 +138,7 @@ public final class Housekeeping implements AutoCloseable {
                 report("");
                 return;
             }
-            String why = "bootstrap objects cannot be made: " + sentence(failure.get());
+            String why = "bootstrap objects cannot be created: " + sentence(failure.get());
             if (!why.equals(reasonNotReady())) {
                 report(why);
                 // Servers that start together have no leader yet, and race for the same objects.
@@ -165,12 +165,12 @@ public final class Housekeeping implements AutoCloseable {
             log.atLevel(isClosed() ? Level.DEBUG : expected)
                     .addKeyValue("chore", name)
                     .addKeyValue("reason", cause.getMessage())
-                    .log("housekeeping failed; the next round tries again");
+                    .log("housekeeping failed; will retry");
         } else {
             log.atError()
                     .addKeyValue("chore", name)
                     .setCause(cause)
-                    .log("housekeeping met a fault; the next round tries again");
+                    .log("housekeeping failed unexpectedly; will retry");
         }
     }
 

@@ -79,7 +79,7 @@ final class HousekeepingTest {
             assertTrue(failed.await(20, TimeUnit.SECONDS));
             awaitReason(
                     housekeeping,
-                    "bootstrap objects cannot be made: java.lang.IllegalStateException: a bug");
+                    "bootstrap objects cannot be created: java.lang.IllegalStateException: a bug");
             mended.countDown();
             awaitReason(housekeeping, "");
         }
