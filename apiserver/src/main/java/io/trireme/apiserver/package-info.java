@@ -1,9 +1,10 @@
 /**
- * What every part of the API server shares: the request, its reply, who asks, and what for.
+ * Types shared by the whole API server: requests, replies, users and request attributes.
  *
- * <p>All types but {@link io.trireme.apiserver.BodySink}, {@link
+ * <p>All types except {@link io.trireme.apiserver.BodySink}, {@link
  * io.trireme.apiserver.RequestStream} and {@link io.trireme.apiserver.UpgradedConnection} are
- * immutable. {@code serving.http} moves them over the wire, {@code apiserver.chain} decides who may
- * do what, {@code apiserver.registry} answers. Nothing here knows of sockets or of the store.
+ * immutable. {@code serving.http} handles the wire, {@code apiserver.chain} authenticates and
+ * authorizes, and {@code apiserver.registry} serves resources. This package does not depend on
+ * sockets or the store.
  */
 package io.trireme.apiserver;

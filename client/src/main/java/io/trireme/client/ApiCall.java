@@ -40,7 +40,7 @@ public record ApiCall(
         return new ApiCall(method, pathAndQuery, more, body);
     }
 
-    /** True for calls that change nothing and so may be repeated at will. */
+    /** Returns whether the call changes nothing and is therefore safe to retry. */
     public boolean readOnly() {
         return method.equals("GET") || method.equals("HEAD") || method.equals("OPTIONS");
     }

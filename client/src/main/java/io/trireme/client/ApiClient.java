@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Typed access to the Kubernetes API over any transport. Immutable and cheap to make; all threads
- * may share one. It does not own the transport: who opened that closes it.
+ * Typed access to the Kubernetes API over any transport. Immutable, thread-safe and cheap to
+ * create. It does not own the transport: the caller closes that.
  */
 public final class ApiClient {
     private static final byte[] NO_BODY = {};
@@ -34,7 +34,7 @@ public final class ApiClient {
         this.headers = Collections.unmodifiableSortedMap(headers);
     }
 
-    /** A client whose every write is refused once the fence's term is over. */
+    /** Returns a client whose writes are rejected once the fence's term is over. */
     public ApiClient withFence(Fence fence) {
         return withHeader(Fence.HEADER, fence.headerValue());
     }
@@ -50,18 +50,18 @@ public final class ApiClient {
     }
 
     /**
-     * A client whose calls are counted as {@code rest_client_requests_total}.
+     * Returns a client whose calls are counted in {@code rest_client_requests_total}.
      *
-     * @param name who calls, such as a controller
+     * @param name the caller's name, such as a controller's
      */
     public ApiClient countedAs(String name, MetricRegistry metrics) {
         return through(next -> new CountedTransport(next, name, metrics));
     }
 
     /**
-     * A client whose calls pass through another transport first.
+     * Returns a client whose calls pass through another transport first.
      *
-     * @param first made from the transport that calls go on with
+     * @param first wraps this client's transport
      */
     public ApiClient through(UnaryOperator<ApiTransport> first) {
         return new ApiClient(first.apply(transport), headers);
@@ -82,21 +82,24 @@ public final class ApiClient {
     }
 
     /**
-     * Sends a call with this client's headers and returns the answer whatever its status, for what
-     * has no type: discovery, health, kinds known only at run time.
+     * Sends a call with this client's headers and returns the response, whatever its status. Use it
+     * for untyped requests: discovery, health checks and kinds known only at run time.
      *
-     * @throws ApiUnreachableException when no answer came
+     * @throws ApiUnreachableException if no response arrives
      */
     public ApiResponse call(ApiCall call) throws InterruptedException {
         return transport.call(withHeaders(call));
     }
 
-    /** {@link #call} for an answer that comes in lines. */
+    /** Like {@link #call}, for a response that is streamed as lines. */
     public ApiStream stream(ApiCall call) throws InterruptedException {
         return transport.stream(withHeaders(call));
     }
 
-    /** Sends JSON and returns the body of a success; a refusal becomes an exception. */
+    /**
+     * Sends JSON and returns the body of a successful response; an error status becomes an
+     * exception.
+     */
     byte[] send(String method, String pathAndQuery, String contentType, byte[] body)
             throws InterruptedException {
         var callHeaders = new TreeMap<>(Map.of("accept", "application/json"));

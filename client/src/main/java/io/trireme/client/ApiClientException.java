@@ -7,8 +7,8 @@ import io.trireme.api.status.ApiStatus;
 import java.util.List;
 
 /**
- * The API server answered a call with a {@code Status} of failure. That is a refusal, except when
- * {@link #outcomeUnknown} says that the server cannot tell what came of the call.
+ * The API server responded with a failure {@code Status}. The call had no effect, unless {@link
+ * #outcomeUnknown} is true.
  */
 public final class ApiClientException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -58,21 +58,21 @@ public final class ApiClientException extends RuntimeException {
         return status.code() == 422;
     }
 
-    /** 410: the resourceVersion or continue token asked for is too old. */
+    /** True for 410: the requested resourceVersion or continue token is too old. */
     public boolean isExpired() {
         return status.code() == 410;
     }
 
     /**
-     * True when a write may have been applied although the server reports a failure, so that it
-     * must not be repeated blindly: 504 after a write whose answer never came, 500 and 502 when the
-     * server failed at any point. A 503 is sent before anything was done.
+     * True if a write may have been applied despite the failure, so that a blind retry is unsafe:
+     * 504 after a write timed out, and 500 or 502, which can occur at any point. A 503 is sent
+     * before anything is applied.
      */
     public boolean outcomeUnknown() {
         return status.code() >= 500 && status.code() != 501 && status.code() != 503;
     }
 
-    /** 503: the server did nothing, since it cannot serve now. */
+    /** True for 503: the server cannot serve now and applied nothing. */
     public boolean isUnavailable() {
         return status.code() == 503;
     }
@@ -88,7 +88,7 @@ public final class ApiClientException extends RuntimeException {
                         .anyMatch(cause -> cause.reason().equals("NamespaceTerminating"));
     }
 
-    /** Seconds the server asks to wait before the next try; 0 when it does not say. */
+    /** The seconds to wait before a retry, as requested by the server; 0 if it gave no value. */
     public int retryAfterSeconds() {
         return status.details().map(ApiStatus.Details::retryAfterSeconds).orElse(0);
     }

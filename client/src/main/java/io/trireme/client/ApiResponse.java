@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The whole answer to a call.
+ * A complete response.
  *
  * @param status HTTP status
  * @param headers names in lower case; the first value of each

@@ -3,7 +3,7 @@ package io.trireme.client;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** An answer that comes in lines over a long time, such as a watch. One thread reads. */
+/** A long-running response that is streamed as lines, such as a watch. One thread reads it. */
 public interface ApiStream extends AutoCloseable {
     int status();
 
@@ -12,13 +12,13 @@ public interface ApiStream extends AutoCloseable {
     /**
      * Waits for the next line, without its line feed.
      *
-     * @return empty when the server ended the answer, or when this stream was closed
-     * @throws ApiUnreachableException when the connection broke, nothing came for longer than the
-     *     transport's idle limit, or a line is longer than the transport's limit
+     * @return empty if the server ended the response or this stream was closed
+     * @throws ApiUnreachableException if the connection fails, or the transport's idle timeout or
+     *     line length limit is exceeded
      */
     Optional<byte[]> nextLine() throws InterruptedException;
 
-    /** Ends the answer and a waiting {@link #nextLine}; any thread may call it, and twice. */
+    /** Closes the response and wakes a waiting {@link #nextLine}; thread-safe and idempotent. */
     @Override
     void close();
 }

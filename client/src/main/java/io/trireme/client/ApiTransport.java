@@ -1,28 +1,28 @@
 package io.trireme.client;
 
 /**
- * Carries calls to an API server: over the network, or in process. Any thread may use it; calls
- * block, and end early when the calling thread is interrupted.
+ * Sends calls to an API server, over the network or in process. Thread-safe; calls block and are
+ * interruptible.
  *
- * <p>A transport never repeats a call that may have been applied. It may repeat one that surely was
- * not, such as after a refused connection, and one that only reads.
+ * <p>A transport never retries a write that may have been applied. It may retry reads, and calls
+ * that certainly had no effect, such as after a refused connection.
  */
 public interface ApiTransport extends AutoCloseable {
     /**
-     * Sends one call and reads the whole answer, whatever its status.
+     * Sends one call and reads the whole response, whatever its status.
      *
-     * @throws ApiUnreachableException when no answer came
+     * @throws ApiUnreachableException if no response arrives
      */
     ApiResponse call(ApiCall call) throws InterruptedException;
 
     /**
-     * Sends one call and returns as soon as the answer's head is there.
+     * Sends one call and returns as soon as the response headers arrive.
      *
-     * @throws ApiUnreachableException when no answer came
+     * @throws ApiUnreachableException if no response arrives
      */
     ApiStream stream(ApiCall call) throws InterruptedException;
 
-    /** Ends what is under way; may be called twice. */
+    /** Aborts the calls in flight; idempotent. */
     @Override
     void close();
 }

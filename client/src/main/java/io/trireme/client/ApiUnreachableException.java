@@ -1,6 +1,6 @@
 package io.trireme.client;
 
-/** No answer came: no connection, a broken connection, or a timeout. */
+/** No response arrived: the connection could not be opened, failed or timed out. */
 public final class ApiUnreachableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -16,7 +16,7 @@ public final class ApiUnreachableException extends RuntimeException {
         return new ApiUnreachableException(message, false, cause);
     }
 
-    /** The call was sent; whether the server did it is not known. */
+    /** The call was sent, and the server may or may not have applied it. */
     public static ApiUnreachableException outcomeUnknown(String message, Throwable cause) {
         return new ApiUnreachableException(
                 message + "; it may or may not have been done", true, cause);

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * How to delete; an empty string leaves a field out.
+ * The options of a delete; an empty string omits a field.
  *
  * @param gracePeriodSeconds empty for the object's own
  * @param propagationPolicy {@code Background}, {@code Foreground} or {@code Orphan}
- * @param uid refuses with a conflict when the object is another one of the same name
- * @param resourceVersion refuses with a conflict when the object has changed
+ * @param uid a precondition: a different UID causes a conflict
+ * @param resourceVersion a precondition: a different resourceVersion causes a conflict
  */
 public record DeleteOptions(
         OptionalLong gracePeriodSeconds,
@@ -34,7 +34,7 @@ public record DeleteOptions(
         return DEFAULT.withUid(uid);
     }
 
-    /** Only while the object is as it was read. */
+    /** Deletes only if the object has not changed since it was read. */
     public static DeleteOptions onlyVersion(HasMetadata read) {
         return DEFAULT.withResourceVersion(read.getMetadata().getResourceVersion());
     }

@@ -3,10 +3,10 @@ package io.trireme.client;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Proof of one term of a Lease. A write that carries it is refused with a conflict once the Lease
- * has another holder, by a compare inside the store's transaction.
+ * A fencing token for one term of a Lease. Once the Lease has another holder, a compare in the
+ * store's transaction rejects writes that carry it with a conflict.
  *
- * @param token resourceVersion of the write that began the term
+ * @param token the resourceVersion of the write that began the term
  */
 public record Fence(String namespace, String lease, String token) {
     /** The request header that carries a fence; in lower case as all names of headers here. */

@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Makes lines of bytes that come in pieces, for the streams of transports. Of one thread. */
+/** Splits chunks of bytes into lines, for the streams of transports. Not thread-safe. */
 public final class LineSplitter {
     private byte[] piece = {};
     private int position;
@@ -13,16 +13,16 @@ public final class LineSplitter {
     private final ByteArrayOutputStream begun = new ByteArrayOutputStream();
 
     /**
-     * Takes more bytes, once {@link #next} has no line left of those before.
+     * Adds a chunk. Call it only after {@link #next} has returned all earlier lines.
      *
-     * @param bytes are only read
+     * @param bytes not modified
      */
     public void add(byte[] bytes) {
         piece = bytes;
         position = 0;
     }
 
-    /** The next line without its line feed; empty when that takes more bytes. */
+    /** The next line without its line feed; empty if more bytes are needed. */
     public Optional<byte[]> next() {
         int end = position;
         while (end < piece.length && piece[end] != '\n') {
@@ -37,12 +37,12 @@ public final class LineSplitter {
         return end < piece.length ? Optional.of(takeBegun()) : Optional.empty();
     }
 
-    /** How long the line is that lacks its end. */
+    /** The length of the incomplete line. */
     public int begunBytes() {
         return begun.size();
     }
 
-    /** What stands behind the last line feed, when no more bytes come; empty if that is nothing. */
+    /** The bytes after the last line feed, at the end of the input; empty if there are none. */
     public Optional<byte[]> last() {
         return begun.size() == 0 ? Optional.empty() : Optional.of(takeBegun());
     }

@@ -6,9 +6,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a list asks for; an empty string or 0 leaves a parameter out.
+ * The options of a list; an empty string or 0 omits a parameter.
  *
- * @param limit objects per page; 0 for all at once
+ * @param limit objects per page; 0 for no limit
  */
 public record ListOptions(
         String labelSelector, String fieldSelector, int limit, String continueToken) {

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 
 import java.util.Comparator;
 
-/** Which object of a kind; the namespace of a cluster-scoped one is empty. */
+/** The namespace and name of an object; the namespace is empty for a cluster-scoped one. */
 public record ObjectKey(String namespace, String name) implements Comparable<ObjectKey> {
     private static final Comparator<ObjectKey> ORDER =
             Comparator.comparing(ObjectKey::namespace).thenComparing(ObjectKey::name);

@@ -9,7 +9,7 @@ import io.trireme.client.json.WatchEventReader;
 import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 
-/** The changes of a kind as they come. One thread reads; any thread closes. */
+/** A stream of watch events for one kind. One thread reads it; any thread may close it. */
 public final class ObjectWatch<T extends HasMetadata> implements AutoCloseable {
     private final ApiStream stream;
     private final Class<T> type;

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Verbs on the objects of one kind. For cluster-scoped kinds the namespace is empty; a list over
- * all namespaces has an empty one too.
+ * The API verbs for one kind. Pass an empty namespace for cluster-scoped kinds and to list all
+ * namespaces.
  *
- * <p>Every method may throw {@link ApiClientException} when the server refuses, and {@link
- * ApiUnreachableException} when it gives no answer.
+ * <p>Every method may throw {@link ApiClientException} if the server rejects the call, and {@link
+ * ApiUnreachableException} if it does not respond.
  */
 public final class ResourceClient<T extends HasMetadata> {
     private final ApiClient client;
@@ -40,8 +40,8 @@ public final class ResourceClient<T extends HasMetadata> {
     }
 
     /**
-     * The object as the server's cache has it: perhaps old, but at once and without a quorum. It
-     * may even be older than what was read from another server.
+     * Reads the object from the server's watch cache, without a quorum. The result may be stale,
+     * even older than an earlier read from another server.
      */
     public Optional<T> findCached(String namespace, String name) throws InterruptedException {
         var any = new TreeMap<>(Map.of("resourceVersion", "0"));
@@ -111,7 +111,7 @@ public final class ResourceClient<T extends HasMetadata> {
     }
 
     /**
-     * Has the server do all of {@link #update} but the write itself.
+     * A dry run of {@link #update}: admission and validation run, but nothing is stored.
      *
      * @return the object as it would be
      */
@@ -132,16 +132,16 @@ public final class ResourceClient<T extends HasMetadata> {
     }
 
     /**
-     * Changes some fields of an object. A uid or resourceVersion among them makes it a conflict
-     * when the object is another one, or has changed.
+     * Patches an object. A uid or resourceVersion in the patch is a precondition: a mismatch causes
+     * a conflict.
      *
-     * @param changes written as JSON
+     * @param changes serialized as JSON
      */
     public T patch(ObjectKey key, PatchType patchType, Object changes) throws InterruptedException {
         return patch(key, patchType, ObjectCodec.write(changes));
     }
 
-    /** The same for changes that are JSON already. */
+    /** Patches an object with changes that are already serialized as JSON. */
     public T patch(ObjectKey key, PatchType patchType, byte[] json) throws InterruptedException {
         return patch(type.objectPath(key, ""), patchType, json);
     }
@@ -157,8 +157,8 @@ public final class ResourceClient<T extends HasMetadata> {
     }
 
     /**
-     * Applies a part of an object on the server (KEP-555): what the manager applied before and no
-     * longer says is removed, and what others set is taken over.
+     * Server-side apply (KEP-555). Fields that the manager applied before and now omits are
+     * removed, and conflicts with other managers are forced.
      *
      * @param body JSON with apiVersion and kind
      * @param subresource empty for the object itself
@@ -175,9 +175,9 @@ public final class ResourceClient<T extends HasMetadata> {
     }
 
     /**
-     * Asks for the deletion of just this object, and of none that has its name by now.
+     * Deletes the object with its UID as a precondition, so a recreated object is not affected.
      *
-     * @return false when nothing has the name any more
+     * @return false if no object has that name
      */
     public boolean delete(T object) throws InterruptedException {
         return delete(object, DeleteOptions.DEFAULT);
@@ -225,9 +225,9 @@ public final class ResourceClient<T extends HasMetadata> {
     }
 
     /**
-     * Assigns a pod to a node, once and for ever.
+     * Binds a pod to a node, permanently.
      *
-     * @param uid refuses with a conflict when the pod of this name is another one; empty to skip
+     * @param uid a precondition: a different UID causes a conflict; empty to skip
      */
     public void bind(String namespace, String name, String uid, String node)
             throws InterruptedException {

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 
 /**
- * Where objects of a Java class live in the API.
+ * The API group, version and resource of a Java model class.
  *
  * @param group empty for the core group
  * @param resource plural name in the path

@@ -7,10 +7,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a watch asks for. Bookmarks are always asked for.
+ * The options of a watch. Bookmarks are always requested.
  *
  * @param resourceVersion the watch begins after it; empty for the most recent state
- * @param initialEvents true to have the present objects sent first, then a bookmark (KEP-3157)
+ * @param initialEvents true to receive the existing objects first, then a bookmark (KEP-3157)
  * @param limit the server ends the watch after about this long; rounded to seconds
  */
 public record WatchOptions(

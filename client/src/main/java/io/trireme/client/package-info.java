@@ -1,7 +1,6 @@
 /**
- * The Kubernetes API as a Java program sees it: calls, typed resources, lists, watches, fences. All
- * types are immutable or safe for any thread; calls block the caller and obey interrupts. Nothing
- * here retries: {@code informer} and {@code queue} do, each in its own way. Transports over the
- * network are in {@code http}.
+ * A Kubernetes API client: calls, typed resources, lists, watches and fences. All types are
+ * immutable or thread-safe. Calls block the caller and are interruptible. This package never
+ * retries; {@code informer} and {@code queue} do. The network transport is in {@code http}.
  */
 package io.trireme.client;

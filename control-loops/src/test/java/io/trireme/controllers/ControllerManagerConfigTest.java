@@ -50,6 +50,7 @@ class ControllerManagerConfigTest {
         assertTrue(
                 refusal.getMessage()
                         .startsWith(
-                                "unknown controller no-controller; the controllers are" + " deployment-controller, "));
+                                "unknown controller no-controller; the controllers are"
+                                        + " deployment-controller, "));
     }
 }

@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 
 /**
- * How one candidate takes part in an election.
+ * The configuration of one candidate in an election.
  *
- * @param identity the candidate's name, such as its server's; each term adds a suffix of its own
- * @param leaseDuration others wait this long after the last renewal they saw; whole seconds
+ * @param identity the candidate's name, such as its server's; each term adds a unique suffix
+ * @param leaseDuration how long others wait after the last renewal they saw; whole seconds
  * @param renewDeadline a leader that could not renew for this long stops
- * @param retryPeriod between renewals and between looks at another's lease
- * @param rivals what is known of the other candidates
+ * @param retryPeriod the interval between renewals, and between checks of another holder's lease
+ * @param rivals hints about the other candidates
  */
 public record ElectionConfig(
         String namespace,

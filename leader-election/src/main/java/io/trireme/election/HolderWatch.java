@@ -56,7 +56,9 @@ final class HolderWatch implements AutoCloseable {
         try {
             return rivals.holdBack(Leadership.holderName(lastHolder));
         } catch (RuntimeException e) {
-            log.atDebug().setCause(e).log("cannot determine the preferred candidates; acquiring without delay");
+            log.atDebug()
+                    .setCause(e)
+                    .log("cannot determine the preferred candidates; acquiring without delay");
             return Duration.ZERO;
         }
     }

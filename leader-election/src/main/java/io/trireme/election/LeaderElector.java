@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Takes part in an election as long as it is open. Losing the lease only stops the leader's work;
- * the candidate goes on. One platform thread decides and calls the listener, and one more makes
- * each call to the server; virtual threads watch the Lease and its holder.
+ * A candidate in a leader election, for as long as it is open. Losing the lease stops the leader's
+ * work, and the candidate keeps running. One platform thread runs the election and calls the
+ * listener, another makes each API call, and virtual threads watch the Lease and its holder.
  */
 public final class LeaderElector implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaderElector.class);
@@ -78,11 +78,10 @@ public final class LeaderElector implements AutoCloseable {
     }
 
     /**
-     * Starts to take part.
+     * Joins the election.
      *
-     * @param clock for the times written in the Lease only
-     * @param random must not repeat from one start of the process to the next: it makes the
-     *     identities of terms unique
+     * @param clock used only for the timestamps in the Lease
+     * @param random makes term identities unique, so it must not repeat across process restarts
      */
     public static LeaderElector open(
             ElectionConfig config,
@@ -95,10 +94,11 @@ public final class LeaderElector implements AutoCloseable {
     }
 
     /**
-     * Starts to take part, and notes on the Lease when this candidate begins and ends to lead.
+     * Joins the election, and records an Event on the Lease when this candidate acquires or loses
+     * leadership.
      *
-     * @param events without a fence, since the end of a term is noted after it; stays open until
-     *     this elector is closed
+     * @param events must have no fence, because the last Event is written after the term; must stay
+     *     open until this elector is closed
      */
     public static LeaderElector open(
             ElectionConfig config,
@@ -115,7 +115,7 @@ public final class LeaderElector implements AutoCloseable {
         return elector;
     }
 
-    /** Who leads, as far as this candidate knows; never blocks. */
+    /** Returns the last observed leader; never blocks. */
     public Leadership leadership() {
         var seen = view;
         var lease = seen.flatMap(View::lease);
@@ -226,8 +226,8 @@ public final class LeaderElector implements AutoCloseable {
     }
 
     /**
-     * Lets another candidate lead, if one takes the lease within two retry periods; else this one
-     * may lead again. Returns at once, and does nothing on one that does not lead.
+     * Releases the lease. If no other candidate acquires it within two retry periods, this one may
+     * lead again. Returns immediately, and does nothing if this candidate is not the leader.
      */
     public void resign() {
         if (leadership().leading()) {
@@ -236,13 +236,13 @@ public final class LeaderElector implements AutoCloseable {
     }
 
     /**
-     * Stops the leader's work, gives the lease back and ends; may be called twice. Takes as long as
-     * the listener needs, and a call to the server that is under way, also when interrupted. Called
-     * by the listener itself, it returns at once, and all this follows when the listener has
-     * returned. The work that {@code stopped} waits for must not call it.
+     * Stops the leader's work, releases the lease and leaves the election; idempotent. It waits for
+     * the listener and for an API call in flight, even when interrupted. If the listener calls it,
+     * it returns immediately and the shutdown follows once the listener returns. Work that {@code
+     * stopped} waits for must not call it.
      *
-     * <p>A shutdown hook may call it. If the listener has called {@link System#exit} it never
-     * returns, so the hook doesn't wait for it; the lease then has to lapse.
+     * <p>A shutdown hook may call it. A listener that has called {@link System#exit} never returns,
+     * so the hook does not wait for it, and the lease is left to expire.
      */
     @Override
     public void close() {

@@ -9,14 +9,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Who leads, as this candidate last saw it.
+ * The leader as this candidate last observed it.
  *
- * @param holder the holder's name without its term's suffix; empty when nobody holds the lease
+ * @param holder the holder's name without its term's suffix; empty if the lease is free
  * @param since when the holder's term began, by the holder's clock
- * @param transitions how often the lease changed hands
- * @param fence this candidate's own, while it leads
- * @param age how long ago the lease was last seen to change, as it does with each renewal; empty
- *     before the first look
+ * @param transitions how often the holder has changed
+ * @param fence this candidate's fence, while it is the leader
+ * @param age the time since the lease was last seen to change, as it does on each renewal; empty
+ *     before the first read
  */
 public record Leadership(
         String holder,
@@ -31,7 +31,7 @@ public record Leadership(
         requireNonNull(age, "age");
     }
 
-    /** True while this candidate itself leads. */
+    /** Returns whether this candidate is the leader. */
     public boolean leading() {
         return fence.isPresent();
     }

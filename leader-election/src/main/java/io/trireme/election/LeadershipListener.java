@@ -5,17 +5,18 @@ import io.trireme.client.Fence;
 /** Starts and stops the work of a leader. Called from the elector's thread, one call at a time. */
 public interface LeadershipListener {
     /**
-     * A term begins. Must return at once (start threads, don't work): renewals wait for it. If it
-     * throws, the term is {@link #stopped} and the lease left to other candidates.
+     * Called when a term begins. It must start its work on other threads and return immediately,
+     * because renewals wait for it. If it throws, the term is {@link #stopped} and the lease is
+     * released.
      *
-     * @param fence to be carried by every write of this term
+     * @param fence must accompany every write of this term
      */
     void started(Fence fence);
 
     /**
-     * The term is over. Returns when the term's work has ended; it may take as long as that needs,
-     * but what is written late is refused. To end the process is no way to stop: it is not needed,
-     * and keeps a closed elector from giving its lease back.
+     * Called when the term is over. It returns once the term's work has stopped. That may take any
+     * time, but late writes are rejected. Do not exit the process here: that is unnecessary, and it
+     * keeps a closed elector from releasing its lease.
      */
     void stopped();
 }

@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * What a candidate knows of the others beside the Lease. It makes a takeover earlier or later and
- * decides nothing: the Lease says who leads, and the fence who may write, also after a wrong guess.
+ * Hints about the other candidates and their liveness. They affect only the timing of a takeover.
+ * Even with wrong hints, the Lease determines the leader and the fence rejects stale writes.
  */
 public interface Rivals {
-    /** Nothing is known: each lease is waited out, and a free one taken at once. */
+    /**
+     * No hints: the candidate waits for a held lease to expire and acquires a free one immediately.
+     */
     Rivals UNKNOWN =
             new Rivals() {
                 @Override
@@ -23,18 +25,18 @@ public interface Rivals {
             };
 
     /**
-     * How long to leave a free lease to the others, so that several leases spread over the servers.
-     * Asked before each step; must return at once.
+     * Returns how long to delay acquiring a free lease, so that several leases spread over the
+     * servers. It is called before each step and must not block.
      *
-     * @param lastHolder the name of who held the lease last, and so will hardly take it now; empty
-     *     for nobody
+     * @param lastHolder the name of the previous holder, which is unlikely to acquire it again;
+     *     empty if there was none
      */
     Duration holdBack(String lastHolder);
 
     /**
-     * Waits until the holder's process is known to have ended, or for ever. One that is silent,
-     * slow or cut off may still live, and must not be taken for dead. Runs on a thread of its own,
-     * which is interrupted when another holds the lease.
+     * Blocks until the holder's process is known to have exited, possibly forever. A silent, slow
+     * or partitioned holder may be alive and must not be reported as dead. Runs on its own thread,
+     * which is interrupted when the holder changes.
      *
      * @param holder the holder's name, without its term's suffix
      */

@@ -1,11 +1,11 @@
 /**
- * Elects one leader among many by a {@code coordination.k8s.io/v1} Lease, after client-go's rules.
- * {@code LeaseElection} decides, pure and in virtual time; {@code LeaderElector} brings the clock,
- * the calls and the threads.
+ * Leader election on a {@code coordination.k8s.io/v1} Lease, following client-go's rules. {@code
+ * LeaseElection} is the pure state machine; {@code LeaderElector} adds the clock, the API calls and
+ * the threads.
  *
- * <p>Invariants: a term has a holder identity of its own, so the API server's fence tells terms
- * apart even of one process; {@code stopped} is called at most {@code renewDeadline} after the last
- * renewal was sent, while another candidate waits for the longer {@code leaseDuration}. Should a
- * process stand still in between, the fence refuses what it writes afterwards.
+ * <p>Invariants: each term has its own holder identity, so the API server's fence distinguishes
+ * terms even of one process. {@code stopped} is called at most {@code renewDeadline} after the last
+ * renewal was sent, while other candidates wait for the longer {@code leaseDuration}. If a process
+ * is paused for longer than that, the fence rejects its later writes.
  */
 package io.trireme.election;

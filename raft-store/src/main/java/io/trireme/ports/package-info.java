@@ -1,5 +1,5 @@
 /**
- * Ports for servers that run beside each other on one machine: local clusters, tests, measurements.
- * No thread; what is kept is kept for the whole process. Knows nothing but {@code java.net}.
+ * Finds free ports for servers that share a machine: local clusters, tests and benchmarks. Its
+ * state is process-wide. It starts no threads and depends only on {@code java.net}.
  */
 package io.trireme.ports;

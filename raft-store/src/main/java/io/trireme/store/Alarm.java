@@ -3,9 +3,9 @@ package io.trireme.store;
 import static java.util.Objects.requireNonNull;
 
 /**
- * What a store says of itself that an operator should know, as etcd's alarms do.
+ * An alarm, as in etcd: a condition of the store that an operator should know about.
  *
- * @param member who raised it
+ * @param member the member that raised it
  */
 public record Alarm(String member, Kind kind) {
     public Alarm {
@@ -14,11 +14,11 @@ public record Alarm(String member, Kind kind) {
     }
 
     public enum Kind {
-        /** The quota is reached: writes that take space are refused until there is some. */
+        /** The quota is reached: writes that need space are rejected until space is freed. */
         NO_SPACE,
         /**
-         * Somebody asked for what {@link #NO_SPACE} does; lasts until it is disarmed, however much
-         * space there is.
+         * A manually raised alarm with the effect of {@link #NO_SPACE}. It stays until it is
+         * disarmed, regardless of free space.
          */
         HELD
     }

@@ -1,16 +1,16 @@
 package io.trireme.store;
 
-/** Room for an answer that is kept until its asker has it. */
+/** The memory budget for a response that is held until the caller has received it. */
 @FunctionalInterface
 public interface AnswerSpace {
-    /** For answers that are used up at once. */
+    /** No limit, for responses that are consumed immediately. */
     AnswerSpace ENDLESS = _ -> {};
 
     /**
-     * An answer is about to grow.
+     * Reserves memory before the response grows.
      *
-     * @param bytes by so much, about
-     * @throws StoreException.Overloaded if there is no room now; it ends the read
+     * @param bytes the approximate growth
+     * @throws StoreException.Overloaded if the budget is exhausted, which aborts the read
      */
     void take(long bytes);
 }

@@ -1,10 +1,10 @@
 package io.trireme.store;
 
-/** The answer to a compaction. */
+/** The result of a compaction. */
 public sealed interface CompactionOutcome {
     record Done(Revision floor) implements CompactionOutcome {}
 
-    /** The floor was there already, or is higher. */
+    /** The store is already compacted to this revision or a later one. */
     record AlreadyCompacted(Revision floor) implements CompactionOutcome {}
 
     record Future(Revision current) implements CompactionOutcome {}

@@ -6,16 +6,18 @@ public sealed interface Compare {
     record ModRevision(Bytes key, Revision expected) implements Compare {}
 
     /**
-     * A number of every key of a range stands in a relation to an operand. Where the range holds no
-     * key, the numbers are zero.
+     * Compares a numeric field of every key in a range with an operand. For an empty range the
+     * field is zero.
      */
     record NumericField(KeyRange range, Field field, Relation relation, long operand)
             implements Compare {}
 
-    /** So does every key's value. Where the range holds no key, this is false. */
+    /**
+     * Compares the value of every key in a range with an operand. For an empty range it is false.
+     */
     record Value(KeyRange range, Relation relation, Bytes operand) implements Compare {}
 
-    /** A number that a key has. */
+    /** A numeric field of a key. */
     enum Field {
         CREATED,
         MODIFIED,
@@ -23,7 +25,7 @@ public sealed interface Compare {
         LEASE
     }
 
-    /** How what is found stands to the operand. */
+    /** The comparison operator. */
     enum Relation {
         EQUAL,
         NOT_EQUAL,

@@ -1,9 +1,9 @@
 package io.trireme.store;
 
-/** What a read promises. */
+/** The consistency level of a read. */
 public enum Consistency {
     /** Sees every write that was acknowledged before the read began; needs a quorum. */
     LINEARIZABLE,
-    /** Sees some past state of this member; needs nobody else. */
+    /** Reads this member's local state, which may be stale; needs no quorum. */
     SERIALIZABLE
 }

@@ -1,6 +1,6 @@
 package io.trireme.store;
 
-/** The answer to the question for a checksum of the state. */
+/** The result of a request for a checksum of the state. */
 public sealed interface HashOutcome {
     /**
      * @param hash of every key with its value and numbers at the revision
@@ -10,9 +10,9 @@ public sealed interface HashOutcome {
     record Hashed(int hash, Revision revision, Revision floor, Revision present)
             implements HashOutcome {}
 
-    /** The asked revision is below the compaction floor. */
+    /** The requested revision is compacted. */
     record Compacted(Revision floor) implements HashOutcome {}
 
-    /** The member does not hold the asked revision yet. */
+    /** The member has not reached the requested revision yet. */
     record Future(Revision current) implements HashOutcome {}
 }

@@ -2,7 +2,9 @@ package io.trireme.store;
 
 import static java.util.Objects.requireNonNull;
 
-/** The keys from {@code start} up to, but not with, {@code end}; an empty end means no end. */
+/**
+ * The keys from {@code start} (inclusive) to {@code end} (exclusive); an empty end is unbounded.
+ */
 public record KeyRange(Bytes start, Bytes end) {
     public KeyRange {
         requireNonNull(start, "start");

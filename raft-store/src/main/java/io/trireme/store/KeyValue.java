@@ -3,10 +3,10 @@ package io.trireme.store;
 /**
  * A key with one version of its value.
  *
- * @param created the revision in which the key came to be
+ * @param created the revision that created the key
  * @param modified the revision that wrote this value
- * @param version how many times the key was written since it came to be, from 1
- * @param lease the lease that the key goes with, or {@link LeaseId#NONE}
+ * @param version the number of writes since the key was created, starting at 1
+ * @param lease the lease that the key is attached to, or {@link LeaseId#NONE}
  */
 public record KeyValue(
         Bytes key, Bytes value, Revision created, Revision modified, long version, LeaseId lease) {
@@ -17,12 +17,12 @@ public record KeyValue(
         this(key, value, created, modified, version, LeaseId.NONE);
     }
 
-    /** About what it takes in memory. */
+    /** The approximate size in memory. */
     public long sizeBytes() {
         return (long) OVERHEAD_BYTES + key.sizeBytes() + value.sizeBytes();
     }
 
-    /** The same, but that its value is empty: for who asks for keys only. */
+    /** A copy with an empty value, for keys-only reads. */
     public KeyValue withoutValue() {
         return new KeyValue(key, Bytes.EMPTY, created, modified, version, lease);
     }

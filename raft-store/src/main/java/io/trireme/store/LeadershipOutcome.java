@@ -1,11 +1,11 @@
 package io.trireme.store;
 
-/** The answer to a wish for another leader. */
+/** The result of a leadership transfer. */
 public sealed interface LeadershipOutcome {
-    /** The wanted member leads. */
+    /** The target member is the leader. */
     record Moved() implements LeadershipOutcome {}
 
-    /** This member does not lead, so it has nothing to hand on. */
+    /** This member is not the leader, so it cannot transfer leadership. */
     record NotLeader() implements LeadershipOutcome {}
 
     /** There is no such member. */

@@ -1,8 +1,8 @@
 package io.trireme.store;
 
-/** The answer to a call about a lease. */
+/** The result of a lease call. */
 public sealed interface LeaseOutcome {
-    /** The lease stands, from now on for its whole time again. */
+    /** The lease was granted or renewed, with its full TTL. */
     record Granted(LeaseId id, long ttlSeconds) implements LeaseOutcome {}
 
     /** The lease is over, and its keys are deleted. */
@@ -11,6 +11,6 @@ public sealed interface LeaseOutcome {
     /** There is such a lease already. */
     record Exists() implements LeaseOutcome {}
 
-    /** There is no such lease, or no more. */
+    /** The lease does not exist or has expired. */
     record NotFound() implements LeaseOutcome {}
 }

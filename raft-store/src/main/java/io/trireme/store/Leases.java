@@ -4,9 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Replicated times to live. A key that is put with a lease is deleted when the lease ends: revoked,
- * or not renewed in time. Who leads watches the time, and never ends a lease early; a change of
- * leader may make it last longer.
+ * Replicated leases. A key attached to a lease is deleted when the lease is revoked or expires. The
+ * leader tracks expiry. A lease never expires early, but a leader change may extend it.
  */
 public interface Leases {
     /** The longest time to live. */
@@ -19,7 +18,7 @@ public interface Leases {
      */
     LeaseOutcome grant(LeaseId id, long ttlSeconds);
 
-    /** Lets a lease begin anew. */
+    /** Renews a lease for its full TTL. */
     LeaseOutcome renew(LeaseId id);
 
     /** Ends a lease and deletes its keys, all at one revision. */

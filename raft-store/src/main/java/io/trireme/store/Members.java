@@ -6,34 +6,33 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who belongs to the group, and how that changes: one member at a time, agreed by the old and the
- * new majority (joint consensus, Raft §6). Any member may be asked.
+ * Cluster membership. It changes one member at a time, with the agreement of the old and the new
+ * majority (joint consensus, Raft §6). Any member serves these calls.
  *
- * <p>A change is refused if those that answer now would be no quorum of what it makes, so that no
- * change by itself ends the service. A change may throw {@link StoreException.OutcomeUnknown}; the
- * list then says what came of it.
+ * <p>A change is rejected if the reachable members would not form a quorum afterwards. A change may
+ * throw {@link StoreException.OutcomeUnknown}; check the member list then.
  */
 public interface Members {
-    /** A new member is taken in as a learner, and only one at a time, as in etcd by default. */
+    /** The maximum number of learners, as in etcd by default. */
     int LEARNERS_MAX = 1;
 
-    /** All members as this one knows them, in the order of their ids; asks nobody. */
+    /** Returns the members from this member's local state, ordered by ID. */
     List<Member> all();
 
     /**
-     * Takes a member in that was started for that and waits. Returns when it has caught up roughly;
-     * of a large state it gets a copy first, however long that takes. An interrupt ends the wait as
-     * {@link StoreException.OutcomeUnknown}; the member may be taken in all the same.
+     * Adds a server that is waiting to join, and returns once it has nearly caught up. For a large
+     * state it receives a snapshot first, without a time limit. An interrupt throws {@link
+     * StoreException.OutcomeUnknown}: the member may still be added.
      */
     MembershipOutcome add(Candidate candidate);
 
-    /** Lets a learner vote. */
+    /** Promotes a learner to a voting member. */
     MembershipOutcome promote(String id);
 
-    /** Says that a member is reached elsewhere from now on. */
+    /** Changes a member's peer address. */
     MembershipOutcome update(String id, String address);
 
-    /** Takes a member out for good; its data folder is of no use afterwards. */
+    /** Removes a member permanently; its data directory cannot be reused. */
     MembershipOutcome remove(String id);
 
     /**
@@ -52,11 +51,11 @@ public interface Members {
     }
 
     /**
-     * One who is to be taken in.
+     * A server to add.
      *
-     * @param id who is expected at the address; empty for whoever waits there
+     * @param id the ID expected at the address; empty accepts any server that is waiting there
      * @param address {@code host:port}
-     * @param learner whether it follows without a vote at first
+     * @param learner whether it joins as a learner
      */
     record Candidate(Optional<String> id, String address, boolean learner) {
         public Candidate {

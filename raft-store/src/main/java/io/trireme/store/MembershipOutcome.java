@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.List;
 
-/** The answer to a wish for other members. */
+/** The result of a membership change. */
 public sealed interface MembershipOutcome {
     /**
      * It is done.
@@ -32,7 +32,7 @@ public sealed interface MembershipOutcome {
         }
     }
 
-    /** Why members were not changed. */
+    /** The reason why a change was rejected. */
     enum Refusal {
         NO_SUCH_MEMBER,
         MEMBER_EXISTS,
@@ -42,11 +42,11 @@ public sealed interface MembershipOutcome {
         /** The learner is too far behind to vote. */
         NOT_IN_SYNC,
         TOO_MANY_LEARNERS,
-        /** Nobody would be left to vote. */
+        /** No voting member would remain. */
         NOT_ENOUGH_MEMBERS,
-        /** Those that answer would be no quorum. */
+        /** The reachable members would not form a quorum. */
         UNHEALTHY,
-        /** At the new member's address nobody waits to be taken in. */
+        /** No server is waiting to join at the new member's address. */
         NOT_WAITING
     }
 }

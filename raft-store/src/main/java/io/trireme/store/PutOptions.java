@@ -3,12 +3,12 @@ package io.trireme.store;
 import static java.util.Objects.requireNonNull;
 
 /**
- * What a put does besides writing.
+ * The options of a put.
  *
- * @param lease the key goes when this lease ends; {@link LeaseId#NONE} for a key that stays
- * @param keepValue leaves the value as it is; refused where there is no such key
- * @param keepLease leaves the lease as it is; refused where there is no such key
- * @param previous answers what the key held before
+ * @param lease the lease to attach the key to; {@link LeaseId#NONE} for none
+ * @param keepValue keeps the current value; rejected if the key does not exist
+ * @param keepLease keeps the current lease; rejected if the key does not exist
+ * @param previous returns the key's previous entry
  */
 public record PutOptions(LeaseId lease, boolean keepValue, boolean keepLease, boolean previous) {
     public static final PutOptions NONE = new PutOptions(LeaseId.NONE, false, false, false);

@@ -3,12 +3,12 @@ package io.trireme.store;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Which entries of a range a read answers, of which state, and in which order.
+ * The revision, filters, order and limit of a read.
  *
- * @param revision the state to read; {@link Revision#ZERO} means the present
- * @param limit at most so many entries, counted after bounds and order; 0 means all
- * @param created bounds of the revision in which an entry's key came to be
- * @param modified bounds of the revision that wrote an entry
+ * @param revision the revision to read; {@link Revision#ZERO} means the current one
+ * @param limit the maximum number of entries, applied after filtering and sorting; 0 means all
+ * @param created bounds on an entry's create revision
+ * @param modified bounds on an entry's mod revision
  */
 public record RangeOptions(
         Revision revision,
@@ -17,7 +17,7 @@ public record RangeOptions(
         Sort sort,
         RevisionBounds created,
         RevisionBounds modified) {
-    /** All entries of the present, in key order. */
+    /** All current entries, in key order. */
     public static final RangeOptions ALL =
             new RangeOptions(
                     Revision.ZERO,
@@ -27,7 +27,7 @@ public record RangeOptions(
                     RevisionBounds.NONE,
                     RevisionBounds.NONE);
 
-    /** How much of each entry is answered. */
+    /** The parts of each entry to return. */
     public enum Detail {
         ENTRIES,
         /** Entries with empty values. */

@@ -2,7 +2,7 @@ package io.trireme.store;
 
 import java.util.List;
 
-/** The answer to a {@link RangeRequest}. */
+/** The result of a {@link RangeRequest}. */
 public sealed interface RangeOutcome {
     /**
      * @param entries at most the request's limit, in the request's order
@@ -20,9 +20,9 @@ public sealed interface RangeOutcome {
         }
     }
 
-    /** The asked revision is below the compaction floor. */
+    /** The requested revision is compacted. */
     record Compacted(Revision floor) implements RangeOutcome {}
 
-    /** The asked revision does not exist yet. */
+    /** The requested revision does not exist yet. */
     record Future(Revision current) implements RangeOutcome {}
 }

@@ -31,7 +31,7 @@ public record RangeRequest(
         this(range, options, consistency, counted, 0);
     }
 
-    /** One that is counted. */
+    /** A request that counts the keys in the range. */
     public RangeRequest(KeyRange range, RangeOptions options, Consistency consistency) {
         this(range, options, consistency, true);
     }
@@ -70,7 +70,7 @@ public record RangeRequest(
         return new RangeRequest(range, options, other, counted, pageBytes);
     }
 
-    /** For who needs to know only whether there is more than the limit. */
+    /** Skips the count, for callers that only need to know whether there are more entries. */
     public RangeRequest uncounted() {
         return new RangeRequest(range, options, consistency, false, pageBytes);
     }

@@ -1,16 +1,17 @@
 package io.trireme.store;
 
 /**
- * The store's logical time: one step per transaction that changes something. No state has revision
- * 0: as an argument it means "the present", and of a key that it is not there.
+ * The store's logical clock, incremented by each transaction that changes something. No state has
+ * revision 0: as an argument it means the current revision, and for a key it means that the key
+ * does not exist.
  */
 public record Revision(long value) implements Comparable<Revision> {
     public static final Revision ZERO = new Revision(0);
 
-    /** Of a store that nothing was ever written to, as in etcd: the first change is the next. */
+    /** The revision of an empty store, as in etcd; the first write gets the next one. */
     public static final Revision INITIAL = new Revision(1);
 
-    /** No store gets there. */
+    /** A revision that no store reaches. */
     public static final Revision MAX = new Revision(Long.MAX_VALUE);
 
     public Revision {

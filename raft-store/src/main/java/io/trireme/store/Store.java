@@ -5,8 +5,7 @@ import io.trireme.store.auth.Auth;
 import java.util.List;
 
 /**
- * The store. Every member of the group offers the same; calls block until answered and may be made
- * from any number of threads.
+ * The replicated key-value store. Every member serves all calls. Calls block and are thread-safe.
  *
  * <p>Every call may throw a {@link StoreException}. Reads at {@link Consistency#SERIALIZABLE}, open
  * watches and {@link #status} work without a quorum.
@@ -20,7 +19,7 @@ public interface Store extends AutoCloseable {
     /**
      * Reads a range.
      *
-     * @param space is asked for room while the answer grows
+     * @param space the memory budget that the response is charged to as it grows
      */
     RangeOutcome range(RangeRequest request, AnswerSpace space);
 
@@ -32,7 +31,7 @@ public interface Store extends AutoCloseable {
     /**
      * Applies a transaction, once.
      *
-     * @param space is asked for room while the answer to one that only reads grows
+     * @param space the memory budget that the response of a read-only transaction is charged to
      */
     TransactionOutcome commit(Transaction transaction, AnswerSpace space);
 
@@ -47,8 +46,8 @@ public interface Store extends AutoCloseable {
     }
 
     /**
-     * The store's revision at some moment after the call began, and no earlier than any write that
-     * was acknowledged before it; linearizable.
+     * Returns the current revision, linearizably: it includes every write acknowledged before the
+     * call.
      */
     Revision currentRevision();
 
@@ -56,52 +55,54 @@ public interface Store extends AutoCloseable {
     Watch watch(KeyRange range, Revision from);
 
     /**
-     * Gives up the history below a revision: reads and watches below it answer compacted. The
-     * present value of every key is kept.
+     * Compacts the history below a revision. Reads and watches below it then report that it is
+     * compacted. The current value of every key is kept.
      */
     CompactionOutcome compact(Revision floor);
 
     /**
-     * Waits until this member has deleted what a compaction up to {@code floor} gave up, however
-     * long that takes. An interrupt, or the member's end, ends it as {@link
-     * StoreException.Unavailable}.
+     * Waits, without a time limit, until this member has deleted the history compacted up to {@code
+     * floor}. Throws {@link StoreException.Unavailable} on an interrupt or if the member stops.
      */
     void awaitDeletion(Revision floor);
 
     /**
-     * A checksum of all keys at a revision, equal on members that hold the same. This member
-     * answers alone; it reads everything.
+     * Returns a checksum of all keys at a revision, equal on members with the same state. It is
+     * computed locally and reads all keys.
      *
-     * @param revision {@link Revision#ZERO} means the present
+     * @param revision {@link Revision#ZERO} means the current revision
      */
     HashOutcome hash(Revision revision);
 
     /**
-     * All keys and leases as they are now, in a form that a new cluster can begin with. Holds all
-     * that was acknowledged before; a member without a quorum gives what it has, and the file says
-     * so. The caller closes it; a member makes only a few at a time.
+     * Takes a backup of all keys and leases, from which a new cluster can be restored. It includes
+     * every write acknowledged before the call. Without a quorum the member returns its local state
+     * and marks the backup as unconfirmed. The caller must close it; a member allows only a few at
+     * a time.
      */
     Backup backup();
 
     Leases leases();
 
-    /**
-     * Users and roles, by which a door for clients decides; calls of this interface ask for none.
-     */
+    /** The users and roles that the etcd API enforces. Calls on this interface are not checked. */
     Auth auth();
 
-    /** Who belongs to the group. */
+    /** The cluster's membership. */
     Members members();
 
     /**
-     * Alarms that are raised, by member; linearizable. Clients raise and end them by {@link #auth}.
+     * Returns the active alarms, by member; linearizable. Clients raise and clear them through
+     * {@link #auth}.
      */
     List<Alarm> alarms();
 
-    /** How full this member is; also without a quorum. */
+    /** Returns this member's space usage; works without a quorum. */
     StoreSpace space();
 
-    /** Hands leadership to another member and waits until it leads; only who leads can. */
+    /**
+     * Transfers leadership to another member and waits for the transfer. Only the leader can do
+     * this.
+     */
     LeadershipOutcome moveLeadership(String member);
 
     StoreStatus status();

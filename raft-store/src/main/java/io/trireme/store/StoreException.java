@@ -8,7 +8,9 @@ public abstract sealed class StoreException extends RuntimeException {
         super(message, cause);
     }
 
-    /** No leader, no quorum, or this member is stopping. Nothing was applied; may be repeated. */
+    /**
+     * There is no leader or quorum, or this member is stopping. Nothing was applied; safe to retry.
+     */
     public static final class Unavailable extends StoreException {
         private static final long serialVersionUID = 1L;
 
@@ -21,7 +23,7 @@ public abstract sealed class StoreException extends RuntimeException {
         }
     }
 
-    /** Too much is in flight. Nothing was applied; repeat after a pause. */
+    /** Too many requests are in flight. Nothing was applied; retry after a pause. */
     public static final class Overloaded extends StoreException {
         private static final long serialVersionUID = 1L;
 
@@ -31,8 +33,8 @@ public abstract sealed class StoreException extends RuntimeException {
     }
 
     /**
-     * The store's quota is reached. Nothing was applied; reads and deletes go on, and so will
-     * writes when there is space again.
+     * The store's quota is reached. Nothing was applied. Reads and deletes still work, and writes
+     * resume when there is space.
      */
     public static final class NoSpace extends StoreException {
         private static final long serialVersionUID = 1L;
@@ -42,7 +44,7 @@ public abstract sealed class StoreException extends RuntimeException {
         }
     }
 
-    /** The write may or may not have been applied. The store never repeats it by itself. */
+    /** The write may or may not have been applied. The store never retries it. */
     public static final class OutcomeUnknown extends StoreException {
         private static final long serialVersionUID = 1L;
 
@@ -51,12 +53,12 @@ public abstract sealed class StoreException extends RuntimeException {
         }
     }
 
-    /** A read finds more than is answered at once. It may be asked in parts. */
+    /** The result of a read exceeds the response size limit. Read it in pages. */
     public static final class AnswerTooLarge extends StoreException {
         private static final long serialVersionUID = 1L;
 
         /**
-         * @param bytesMax what an answer may take
+         * @param bytesMax the response size limit
          */
         public AnswerTooLarge(long bytesMax) {
             super(
@@ -66,7 +68,7 @@ public abstract sealed class StoreException extends RuntimeException {
         }
     }
 
-    /** The request is larger than an entry of the log may be. */
+    /** The request exceeds the maximum size of a log entry. */
     public static final class TooLarge extends StoreException {
         private static final long serialVersionUID = 1L;
 

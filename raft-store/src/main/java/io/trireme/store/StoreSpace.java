@@ -3,11 +3,11 @@ package io.trireme.store;
 import java.util.List;
 
 /**
- * How much a member's state takes, and may take.
+ * A member's space usage and quota.
  *
  * @param inUseBytes keys, values and history, uncompressed; falls when they are deleted
- * @param quotaBytes where writes begin to be refused
- * @param alarms what is raised, as this member knows, by member
+ * @param quotaBytes the usage at which writes are rejected
+ * @param alarms the active alarms known to this member, by member
  */
 public record StoreSpace(long inUseBytes, long quotaBytes, List<Alarm> alarms) {
     public StoreSpace {

@@ -6,17 +6,17 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * If every compare holds, the then-operations happen, else the otherwise-operations; all at one
- * revision, or none. A key may be written once only, whatever way nested transactions go.
+ * Runs the then-operations if every compare holds, and the otherwise-operations if not, atomically
+ * at one revision. No path through nested transactions may write a key twice.
  */
 public record Transaction(List<Compare> compares, List<Operation> then, List<Operation> otherwise) {
     /**
-     * Of each kind. Part of the log's format: members of before this was more than 128 stop at
-     * more.
+     * The limit for each kind of operation. It is part of the log's format: members of a version
+     * with a limit of 128 stop at a larger transaction.
      */
     public static final int OPERATIONS_MAX = 1_024;
 
-    /** Transactions in transactions in transactions. */
+    /** The maximum nesting depth of transactions. */
     public static final int DEPTH_MAX = 16;
 
     public Transaction {
@@ -44,7 +44,7 @@ public record Transaction(List<Compare> compares, List<Operation> then, List<Ope
         return new Transaction(List.of(), List.of(new Operation.Delete(range)), List.of());
     }
 
-    /** Whether it writes a key if its compares, and those of nested transactions, go that way. */
+    /** Returns whether any branch, including those of nested transactions, puts a key. */
     public boolean mayPut() {
         return Stream.concat(then.stream(), otherwise.stream())
                 .anyMatch(
@@ -56,7 +56,7 @@ public record Transaction(List<Compare> compares, List<Operation> then, List<Ope
                                 });
     }
 
-    /** Whether it writes nothing, whatever its compares say. */
+    /** Returns whether no branch writes. */
     public boolean readsOnly() {
         return Stream.concat(then.stream(), otherwise.stream())
                 .allMatch(

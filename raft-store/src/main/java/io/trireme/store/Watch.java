@@ -4,29 +4,29 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A cursor over the changes of a range of keys, from a revision on. One thread at a time may poll.
- * The watch holds no queue of its own: a slow reader reads older history, never makes one grow.
+ * A cursor over the changes of a key range, starting at a revision. One thread at a time may poll.
+ * A watch has no queue: a slow reader reads older history instead.
  */
 public interface Watch extends AutoCloseable {
     /**
-     * Waits until there are events, progress worth a report, or the time is over.
+     * Waits for events, reportable progress or the time limit.
      *
-     * @return the next events; with none when only progress was made or the time is over
+     * @return the next events; an empty batch on progress alone or on a timeout
      */
     Signal poll(Duration limit) throws InterruptedException;
 
     /**
-     * Says which progress is worth a report, so that it ends a poll without events: that up to a
-     * revision or beyond. At first all is; {@link Revision#MAX} makes changes of other keys cost a
-     * watch nothing. May be called from any thread, and concerns a poll that waits.
+     * Sets the first revision whose progress ends a poll that has no events. Initially all progress
+     * does; with {@link Revision#MAX}, changes of other keys cost this watch nothing. Thread-safe,
+     * and it also applies to a waiting poll.
      */
     void reportProgressFrom(Revision first);
 
-    /** Ends a waiting poll with {@link Closed}; may be called from any thread and twice. */
+    /** Ends a waiting poll with {@link Closed}; thread-safe and idempotent. */
     @Override
     void close();
 
-    /** What a poll finds. */
+    /** The result of a poll. */
     sealed interface Signal {}
 
     /**
@@ -38,11 +38,10 @@ public interface Watch extends AutoCloseable {
     record Events(List<WatchEvent> events, Revision progress) implements Signal {}
 
     /**
-     * The next revision to deliver is compacted, or the watch's part of it takes more memory than a
-     * watch may have, as after the deletion of very much at once. The watch is over; who goes on
-     * reads the present first.
+     * The watch has ended because its next revision is compacted, or because that revision's events
+     * exceed a watch's memory limit, as after a very large delete. The caller must relist.
      *
-     * @param floor the first revision from which a watch can begin
+     * @param floor the first revision at which a watch can start
      */
     record Compacted(Revision floor) implements Signal {}
 

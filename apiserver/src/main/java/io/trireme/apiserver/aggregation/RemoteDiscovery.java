@@ -113,9 +113,7 @@ public final class RemoteDiscovery implements AutoCloseable {
         try {
             return round();
         } catch (RuntimeException e) {
-            log.atError()
-                    .setCause(e)
-                    .log("discovery of aggregated APIs failed; retrying");
+            log.atError().setCause(e).log("discovery of aggregated APIs failed; retrying");
             return false;
         }
     }

@@ -1,12 +1,12 @@
 /**
- * Aggregation: versions of groups that other API servers answer, as APIServices name them. Requests
- * for them have passed this server's chain; they go on to an endpoint of the Service with the
- * user's name, groups and extra in headers that the other server believes of our certificate
- * ({@code X-Remote-…}, requestheader authentication).
+ * API aggregation: APIService routing, identity headers and remote discovery. A request passes this
+ * server's request chain and is then proxied to an endpoint of the Service. The user's name, groups
+ * and extra go in {@code X-Remote-…} headers, which the other server trusts because of our client
+ * certificate (requestheader authentication).
  *
- * <p>Whether such a server answers is found out by the server whose store leads ({@code
- * registry.RemoteApiChecks}) and stands in the APIService's condition {@code Available}, which all
- * servers go by. {@code RemoteDiscovery} asks each available one what it serves, on a thread of its
- * own. The package knows shared types and {@code upstream} only.
+ * <p>The server whose store member is the Raft leader checks availability ({@code
+ * registry.RemoteApiChecks}) and records it in the APIService's {@code Available} condition, which
+ * all servers use. {@code RemoteDiscovery} fetches each available API's discovery documents on its
+ * own thread. This package depends only on shared types and {@code upstream}.
  */
 package io.trireme.apiserver.aggregation;

@@ -114,7 +114,8 @@ final class RemoteApiChecks implements Chore {
                 tell(names.get(i), findings.get(i).get());
             }
         } catch (ExecutionException e) {
-            throw new IllegalStateException("availability check of an aggregated API failed", e.getCause());
+            throw new IllegalStateException(
+                    "availability check of an aggregated API failed", e.getCause());
         }
     }
 

@@ -1,14 +1,14 @@
 /**
- * The generic registry: answers every request for a stored object, whatever its kind. Reads come
- * from the watch caches or the store, writes go through decoding, admission, validation and one
- * store transaction with a compare on the object's revision. {@link
- * io.trireme.apiserver.registry.ResourceApi} is the way in; here stand the verbs, the built-in
- * resources and the server's own upkeep, below it what they are made of, by topic.
+ * The generic registry, which serves requests for stored objects of every kind. Reads come from the
+ * watch caches or the store. Writes go through decoding, admission, validation and one store
+ * transaction that compares the object's revision. {@link
+ * io.trireme.apiserver.registry.ResourceApi} is the entry point. This package holds the verbs, the
+ * built-in resources and the server's maintenance tasks; the subpackages hold their parts.
  *
- * <p>Runs on the requests' own virtual threads; nothing here holds mutable state but the caches and
- * the loops that {@link io.trireme.apiserver.registry.ResourceApi} starts. What a kind adds lies in
- * {@link io.trireme.api.kinds.KindRules}; wire, authentication and authorization lie before the
- * registry. A write that lost a race is tried again here a bounded number of times; a write whose
- * outcome the store does not know is reported so and never repeated.
+ * <p>Runs on the requests' virtual threads. The only mutable state is in the caches and in the
+ * loops that {@link io.trireme.apiserver.registry.ResourceApi} starts. Kind-specific behavior is in
+ * {@link io.trireme.api.kinds.KindRules}. HTTP, authentication and authorization come before the
+ * registry. A write that loses a race is retried a bounded number of times. A write with an unknown
+ * outcome is reported as such and never retried.
  */
 package io.trireme.apiserver.registry;

@@ -1,5 +1,5 @@
 /**
- * The whole API server: wires wire, chain, routes and registry, starts and stops them, and makes
- * the roles that every cluster has.
+ * Assembles the API server: wires the HTTP server, request chain, routes and registry, starts and
+ * stops them, and creates the bootstrap RBAC roles.
  */
 package io.trireme.apiserver.server;

@@ -1,13 +1,10 @@
 /**
- * Service account tokens (JSON Web Tokens, RFC 7519): made, signed, verified, and turned into
- * users. All classes may be called by any thread and block only for a read of the store, when this
- * server's caches do not know yet what a token is bound to.
+ * Service account tokens (JSON Web Tokens, RFC 7519) and bootstrap tokens: issuing, verification
+ * and mapping to users. All classes are thread-safe. They block only to read the store, when a
+ * token's bound object is not in this server's caches yet.
  *
- * <p>Every server has the same keys, so every server takes what another has signed. A token counts
- * as long as its service account, and the pod, secret or node it is bound to, are there with the
- * uid that the token names.
- *
- * <p>Bootstrap tokens, which are no such tokens but texts in Secrets, are turned into users here,
- * too.
+ * <p>All servers have the same keys, so each accepts the others' tokens. A token is valid while its
+ * service account and its bound pod, secret or node exist with the UIDs in the token. Bootstrap
+ * tokens are not JWTs; they are stored in Secrets.
  */
 package io.trireme.apiserver.tokens;

@@ -291,7 +291,9 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
             if (!flush(flushMax)) {
                 writer.interrupt();
                 if (!writer.join(CLOSE_LIMIT)) {
-                    log.atWarn().addKeyValue("component", component).log("event writer did not stop");
+                    log.atWarn()
+                            .addKeyValue("component", component)
+                            .log("event writer did not stop");
                 }
             }
         } catch (InterruptedException _) {

@@ -1,5 +1,5 @@
 /**
- * The transport over the network, on the JDK's HTTP client. Calls run on the caller's thread; the
- * JDK's client adds one selector thread of its own and, for its callbacks, virtual ones.
+ * The HTTP transport, built on the JDK's HTTP client. Calls run on the caller's thread. The JDK's
+ * client adds one selector thread, and virtual threads for its callbacks.
  */
 package io.trireme.client.http;

@@ -1,9 +1,10 @@
 /**
- * Local copies of collections, kept fresh by watches: {@code Reflector} (list and watch) → {@code
- * DeltaQueue} (one change per object) → {@code Indexer} → handlers. Each informer has two virtual
- * threads, one that follows the server and one that writes the cache and calls the handlers.
+ * Informers: local caches of collections, kept current by watches. Changes flow from {@code
+ * Reflector} (list and watch) through {@code DeltaQueue} (one change per object) and {@code
+ * Indexer} to the handlers. Each informer has two virtual threads: one watches the server, the
+ * other updates the cache and calls the handlers.
  *
- * <p>Invariants: a cache never goes back in revision, shows each object at most as new as the
- * server's, and holds an object exactly as long as the server does, seen with a delay.
+ * <p>Invariants: a cache never goes back in revision and is never ahead of the server. Apart from a
+ * delay, it holds exactly the objects that the server holds.
  */
 package io.trireme.client.informer;

@@ -1,6 +1,6 @@
 /**
- * Names of metrics with labels, for a registry that knows only names. Pure, so any thread may use
- * it. The same name and labels, in the same order, always give the same text; what is counted and
- * how it is exported is left to others.
+ * Encodes labels into metric names, for a registry that supports only names. Pure and thread-safe:
+ * the same name and labels, in the same order, always produce the same text. Recording and
+ * exporting metrics is up to the caller.
  */
 package io.trireme.client.metrics;

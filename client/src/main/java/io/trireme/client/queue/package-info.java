@@ -1,7 +1,7 @@
 /**
- * Work queues and the loops that empty them. {@code QueueState} decides, pure and without a clock;
- * {@code WorkQueue} adds the lock, {@code ReconcileLoop} the threads, all virtual and ended by its
- * close. A key is with one worker at most, and no change of a key is lost: one added while its
- * worker runs comes again.
+ * Work queues and the reconcile loops that drain them. {@code QueueState} is the pure logic, {@code
+ * WorkQueue} adds the lock, and {@code ReconcileLoop} adds the virtual worker threads, which stop
+ * when it is closed. At most one worker processes a key at a time. A key added while it is being
+ * processed is queued again, so no change is lost.
  */
 package io.trireme.client.queue;

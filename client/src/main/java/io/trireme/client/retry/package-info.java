@@ -1,5 +1,2 @@
-/**
- * What every thread that lives as long as its owner needs when something fails: a pause that grows,
- * and another try.
- */
+/** Exponential backoff, and restarts for long-lived threads that fail. */
 package io.trireme.client.retry;

@@ -1,5 +1,6 @@
 /**
- * An API server in memory for tests of what is built on the client: no thread, no socket. In the
- * main tree since tests of several modules share it; nothing in production may use it.
+ * An in-memory fake API server for tests of code that uses the client. It has no threads or
+ * sockets. It is in the main source tree because several modules' tests share it; production code
+ * must not use it.
  */
 package io.trireme.client.testing;

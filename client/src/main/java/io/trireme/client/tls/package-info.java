@@ -1,6 +1,5 @@
 /**
- * TLS contexts from PEM, with the JDK alone. It has no thread and no state: it reads the files it
- * is given once, on the caller's thread, and what it returns does not change when they do. Reading
- * again after a renewal is left to the caller.
+ * Builds TLS contexts from PEM files with the JDK alone. It has no threads or state. Files are read
+ * once, on the caller's thread, so the caller must reload them after a certificate renewal.
  */
 package io.trireme.client.tls;

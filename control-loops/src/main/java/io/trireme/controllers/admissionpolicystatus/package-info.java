@@ -1,8 +1,7 @@
 /**
- * Checks the expressions of ValidatingAdmissionPolicies against the types of what they guard, and
- * writes what does not fit into their status (KEP-3488). That changes nothing about what a policy
- * does: its author reads {@code object.replicas} there as a field that a Deployment does not have.
- * {@link io.trireme.controllers.admissionpolicystatus.TypeCheckPlan} is pure; the language is
- * {@code io.trireme.api.cel}'s, the same that the API server refuses expressions by.
+ * Type-checks the expressions of ValidatingAdmissionPolicies against the resources that they match,
+ * and writes warnings to their status (KEP-3488). Warnings do not affect enforcement. {@link
+ * io.trireme.controllers.admissionpolicystatus.TypeCheckPlan} is pure. It uses {@code
+ * io.trireme.api.cel}, as the API server does.
  */
 package io.trireme.controllers.admissionpolicystatus;

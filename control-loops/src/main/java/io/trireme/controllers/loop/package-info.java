@@ -1,6 +1,6 @@
 /**
- * What every controller is made of: {@link io.trireme.controllers.loop.ControlLoop} keeps its queue
- * while the process lives and runs workers only during a {@link
+ * The shared parts of every controller. {@link io.trireme.controllers.loop.ControlLoop} keeps its
+ * queue for the life of the process and runs workers only during a {@link
  * io.trireme.controllers.loop.LeaderTerm}.
  */
 package io.trireme.controllers.loop;

@@ -1,11 +1,11 @@
 /**
- * Takes note of the limits of ResourceQuotas and counts anew what is used of them. The API server
- * adds up what each write uses, in the write's own transaction; here deletions and pods that end
- * are given back, and whatever went wrong is put right at least every five minutes. Both count by
+ * The ResourceQuota controller: copies the limits to the status and recalculates usage. The API
+ * server charges each write in the write's own transaction. This controller releases the usage of
+ * deleted objects and terminated pods, and corrects any drift at least every five minutes. Both use
  * {@code io.trireme.api.quota}.
  *
- * <p>A count from caches that lag behind the API server's would let others use the difference
- * again. So a lower count than the quota shows is made a second time, once the caches have reached
- * the quota's own revision; and a charge that comes meanwhile makes the write a conflict.
+ * <p>Usage calculated from stale caches could be too low and allow overuse. So a result below the
+ * recorded usage is recalculated once the caches have reached the quota's revision, and a
+ * concurrent charge makes the write fail with a conflict.
  */
 package io.trireme.controllers.resourcequota;

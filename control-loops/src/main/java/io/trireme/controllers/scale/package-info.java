@@ -1,5 +1,5 @@
 /**
- * How many replicas an object of any kind has and shall have: the subresource {@code scale} of
- * autoscaling/v1, which built-in and custom resources share.
+ * The {@code scale} subresource (autoscaling/v1): the current and desired replicas of built-in and
+ * custom resources.
  */
 package io.trireme.controllers.scale;

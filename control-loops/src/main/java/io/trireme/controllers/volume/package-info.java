@@ -1,5 +1,5 @@
 /**
- * PersistentVolumes and the claims for them, as the binder and the scheduler both see them: what
- * they say of each other, which volume suits which claim, and how one is reserved for the other.
+ * PersistentVolume and claim logic shared by the binder and the scheduler: their references to each
+ * other, matching a volume to a claim, and reserving it.
  */
 package io.trireme.controllers.volume;

@@ -1,7 +1,7 @@
 /**
- * Keeps PersistentVolumeClaims that pods use, PersistentVolumes that claims have, and
- * VolumeAttributesClasses that either names, until they are free: all carry a finalizer from their
- * beginning, which is taken away here. Three controllers, each on the workers of a queue of its
- * own, during a term only. {@link io.trireme.controllers.volumeprotection.ProtectionPlan} is pure.
+ * In-use protection for PersistentVolumeClaims, PersistentVolumes and VolumeAttributesClasses. Each
+ * is created with a finalizer, which these three controllers remove once the object is unused. Each
+ * controller has its own queue and runs only on the leader. {@link
+ * io.trireme.controllers.volumeprotection.ProtectionPlan} is pure.
  */
 package io.trireme.controllers.volumeprotection;

@@ -1,6 +1,6 @@
 /**
- * A cluster on this machine, for development and tests: its folder, its processes, its kubeconfig.
- * Everything that lives longer than a command is a file in the folder, so any later command finds
- * the same cluster. No thread of its own.
+ * A local cluster for development and tests: its directory, processes and kubeconfig. All state
+ * that outlives a command is a file in that directory, so later commands find the same cluster.
+ * This package starts no threads.
  */
 package io.trireme.deploy.cluster;

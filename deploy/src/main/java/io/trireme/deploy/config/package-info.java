@@ -1,6 +1,6 @@
 /**
- * One configuration file plus {@code --key=value}: read, checked whole, and turned into the
- * immutable records that constructors take. A key that nobody reads stops the start. Pure but for
- * reading the file.
+ * Reads the configuration file and {@code --key=value} overrides, validates them, and produces the
+ * immutable records that constructors take. An unknown key is an error. Pure apart from reading the
+ * file.
  */
 package io.trireme.deploy.config;

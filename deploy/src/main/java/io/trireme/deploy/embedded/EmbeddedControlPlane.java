@@ -25,9 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One server in this process: a real API server with its store, controllers and scheduler, for as
- * long as it is open. Clients come in by {@link #kubeconfig}, or by address and certificates, as an
- * administrator who may do everything.
+ * An in-process server: a real API server with its store, controllers and scheduler. Clients
+ * connect as a cluster administrator, with {@link #kubeconfig} or with the address and
+ * certificates.
  */
 public final class EmbeddedControlPlane implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
@@ -42,21 +42,21 @@ public final class EmbeddedControlPlane implements AutoCloseable {
     }
 
     /**
-     * Starts a new, empty control plane in a temporary folder, on free ports. When it returns, the
-     * controllers are at work and pods can be made in the namespace {@code default}.
+     * Starts an empty control plane in a temporary directory, on free ports. When it returns, the
+     * controllers are running and pods can be created in the namespace {@code default}.
      *
-     * @throws IOException if it cannot start, or not within two minutes; nothing is left behind
+     * @throws IOException if it fails to start within two minutes; no files are left behind
      */
     public static EmbeddedControlPlane open() throws IOException, InterruptedException {
         return open(List.of());
     }
 
     /**
-     * As {@link #open()}, with settings other than the usual ones.
+     * Like {@link #open()}, with additional settings.
      *
-     * @param settings as {@code trireme server} takes them, such as {@code
+     * @param settings in the form that {@code trireme server} takes, such as {@code
      *     --feature-gates=MaxUnavailableStatefulSet=true}
-     * @throws ConfigException if there is no such setting, or its value is wrong
+     * @throws ConfigException if a setting is unknown or its value is invalid
      */
     public static EmbeddedControlPlane open(List<String> settings)
             throws IOException, InterruptedException {
@@ -115,17 +115,17 @@ public final class EmbeddedControlPlane implements AutoCloseable {
         }
     }
 
-    /** The API server's, {@code https://127.0.0.1:PORT}. */
+    /** The API server's address, {@code https://127.0.0.1:PORT}. */
     public URI address() {
         return URI.create("https://" + cluster.layout().balancer());
     }
 
-    /** What a client needs to know: address, authority, certificate and key, in one file. */
+    /** A kubeconfig file with the address, the CA, and the administrator's certificate and key. */
     public Path kubeconfig() {
         return cluster.kubeconfig();
     }
 
-    /** The authority that signed the API server's certificate, in PEM. */
+    /** The CA that signed the API server's certificate, in PEM. */
     public Path ca() {
         return cluster.admin().ca();
     }
@@ -141,7 +141,7 @@ public final class EmbeddedControlPlane implements AutoCloseable {
     }
 
     /**
-     * Stops the control plane and deletes all it has written; may be called twice.
+     * Stops the control plane and deletes its files; idempotent.
      *
      * @throws UncheckedIOException if files cannot be deleted
      */

@@ -1,12 +1,12 @@
 /**
- * The cluster's own certificate authorities and what they sign: EC P-256 keys (RSA for the
- * operator, whose key goes into kubeconfigs), PEM files, private keys readable by the owner only.
- * Alone imports Bouncy Castle. Pure file work, no thread.
+ * The cluster's CAs and the certificates that they issue. Keys are EC P-256, except for the
+ * administrator's RSA key, which goes into kubeconfigs. Files are PEM, and private keys are
+ * readable only by their owner. Only this package imports Bouncy Castle. It starts no threads.
  *
- * <p>Four authorities keep four kinds of trust apart: {@code ca} signs API servers and their
- * clients; {@code raft-ca} signs the members of the store, so that no API client, however
- * privileged, can speak to the log; {@code etcd-ca} signs the store's doors for etcd's clients and
- * those clients, who may read and write all; {@code front-proxy-ca} signs what API servers show to
- * aggregated API servers, which believe whoever shows it what is said of the user.
+ * <p>Four CAs separate four trust domains. {@code ca} signs API servers and their clients. {@code
+ * raft-ca} signs store members, so no API client, however privileged, can act as a Raft peer.
+ * {@code etcd-ca} signs the etcd API's servers and clients, which can read and write everything.
+ * {@code front-proxy-ca} signs the client certificate for aggregated API servers, which trust the
+ * identity headers sent with it.
  */
 package io.trireme.deploy.pki;

@@ -1,12 +1,11 @@
 /**
- * Who may do what through a door for clients: users, roles and permissions, as etcd has them.
+ * Authorization for the etcd API: users, roles and permissions, as in etcd.
  *
- * <p>Pure: no thread, clock, random number or I/O. The same users, roles and caller give the same
- * answer on every member. Permissions are of keys and ranges; those that touch or overlap count as
- * one. Whoever has the role {@value io.trireme.store.auth.AuthView#ROOT} may do all.
+ * <p>Pure: no threads, clock, randomness or I/O, so every member reaches the same decision.
+ * Permissions cover keys and ranges; adjacent or overlapping ranges are merged. The role {@value
+ * io.trireme.store.auth.AuthView#ROOT} permits everything.
  *
- * <p>Knows neither how passwords are hashed nor what a token is: that is the door's, since only it
- * meets them. Where users and roles are kept is {@code store.core}'s. Who uses the store in process
- * is asked for nothing.
+ * <p>Password hashing and tokens belong to {@code store.etcd}, and {@code store.core} stores users
+ * and roles. In-process callers of the store are not checked.
  */
 package io.trireme.store.auth;

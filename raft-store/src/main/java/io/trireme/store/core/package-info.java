@@ -1,14 +1,14 @@
 /**
- * The replicated state: what an entry of the log does to the rows of a member.
+ * The replicated state machine: applies log entries to a member's rows.
  *
- * <p>Pure: no thread, clock, random number or I/O. The same rows and the same entry give the same
- * changed rows, outcomes and events, on every member and on every replay. Rows are read through
- * {@link io.trireme.store.core.RowView}, so the same code runs on RocksDB and in memory. Who calls
- * it owns the order of entries, the atomic write of the changes, also where they come in
- * {@linkplain io.trireme.store.core.StateTransition.Parts parts}, and all waiting.
+ * <p>Pure: no threads, clock, randomness or I/O. The same rows and entry produce the same changes,
+ * outcomes and events on every member and on every replay. Rows are read through {@link
+ * io.trireme.store.core.RowView}, so the same code runs on RocksDB and in memory. The caller is
+ * responsible for the order of entries, for all waiting, and for writing the changes atomically,
+ * even when they come in {@linkplain io.trireme.store.core.StateTransition.Parts parts}.
  *
- * <p>Invariants: a live version of a key stands in the table of live keys and nowhere else; an
- * older one stands in the history until its end is at or below the compaction floor; each change of
- * a key has one event row, kept from the floor on.
+ * <p>Invariants: the live version of a key is only in the table of live keys. An older version
+ * stays in the history until the revision that replaced it is at or below the compact revision.
+ * Each change of a key has one event row, kept from the compact revision on.
  */
 package io.trireme.store.core;

@@ -1,27 +1,26 @@
 /**
- * etcd's version 3 gRPC API over a {@link io.trireme.store.Store}: the store's second door, for
- * etcd's own clients.
+ * The etcd v3 gRPC API on top of a {@link io.trireme.store.Store}.
  *
- * <p>Each service is one class that turns a request into calls of the store and their outcomes into
- * responses; nothing is decided here that the store could decide. What etcd refuses is refused with
- * etcd's own words and codes ({@link io.trireme.store.etcd.EtcdErrors}). What Trireme does not do
- * answers {@code UNIMPLEMENTED}.
+ * <p>Each service is one class that translates requests into store calls and outcomes into
+ * responses; decisions are left to the store. Requests that etcd rejects are rejected with etcd's
+ * messages and codes ({@link io.trireme.store.etcd.EtcdErrors}). Unsupported calls return {@code
+ * UNIMPLEMENTED}.
  *
- * <p>Who makes a call is in its {@link io.trireme.store.etcd.Credentials}; whether they may do what
- * they ask for is asked of {@link io.trireme.store.etcd.Access} alone, and for writes of the store.
- * Passwords and tokens are this package's: nothing behind it meets one.
+ * <p>{@link io.trireme.store.etcd.Credentials} identify the caller. {@link
+ * io.trireme.store.etcd.Access} authorizes calls, and the store authorizes writes. Passwords and
+ * tokens never leave this package.
  *
- * <p>Calls run on virtual threads, one each, and block. A watch has a virtual thread of its own,
- * which ends with its stream. Nothing is sent to a client that does not read.
+ * <p>Each call blocks its own virtual thread. Each watch has a virtual thread that exits with its
+ * stream. Nothing is sent to a client that is not reading.
  *
- * <p>Differences from etcd that a client can see: a renewal of a lease needs a quorum; a large
- * batch of changes comes as several responses, whole revisions each; a snapshot is a backup in
- * Trireme's own format, not etcd's database.
+ * <p>Visible differences from etcd: renewing a lease needs a quorum; a large batch of changes
+ * arrives as several responses, each with whole revisions; a snapshot is a backup in Trireme's
+ * format, not an etcd database.
  *
- * <p>Locks and elections ({@link io.trireme.store.etcd.EtcdMutexes}) are keys like all others; a
- * call that waits for its turn has one watch and no other thread than its own.
+ * <p>Locks and elections ({@link io.trireme.store.etcd.EtcdMutexes}) use ordinary keys. A waiting
+ * call has one watch and no extra thread.
  *
- * <p>This package alone imports gRPC and the generated messages of {@code
+ * <p>Only this package imports gRPC and the generated messages in {@code
  * io.trireme.store.etcd.wire}.
  */
 package io.trireme.store.etcd;

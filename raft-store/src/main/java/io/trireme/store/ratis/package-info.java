@@ -1,19 +1,18 @@
 /**
- * The replicated store: the state core on Apache Ratis and RocksDB. With the packages below it, it
- * alone imports both. {@link io.trireme.store.ratis.RatisStore} is one member; {@link
+ * The replicated store: the state core on Apache Ratis and RocksDB. Only this package and its
+ * subpackages import them. {@link io.trireme.store.ratis.RatisStore} is one member. {@link
  * io.trireme.store.ratis.RestoredMember} and {@link io.trireme.store.ratis.SurvivingMember} work on
- * the files of one that does not run.
+ * the files of a stopped member.
  *
- * <p>Writes of this member are gathered into entries ({@link
- * io.trireme.store.ratis.leader.Proposer}) and sent to the leader ({@link
- * io.trireme.store.ratis.leader.LeaderChannel}); Ratis orders and keeps them; its updater thread
- * applies them, one after the other, to RocksDB ({@link
+ * <p>A member batches its writes into entries ({@link io.trireme.store.ratis.leader.Proposer}) and
+ * sends them to the leader ({@link io.trireme.store.ratis.leader.LeaderChannel}). Ratis orders and
+ * persists them, and its updater thread applies them in order to RocksDB ({@link
  * io.trireme.store.ratis.statemachine.StoreStateMachine}). The Raft log is the write-ahead log:
- * RocksDB's own is off, and every entry is written together with its index, so a restart goes on
- * from there. Beside that, checkpoints are made and compacted rows deleted ({@link
- * io.trireme.store.ratis.statemachine.BackgroundWork}).
+ * RocksDB's is disabled, and each entry is written together with its index, so a restart resumes
+ * from there. {@link io.trireme.store.ratis.statemachine.BackgroundWork} creates checkpoints and
+ * deletes compacted rows.
  *
- * <p>A refusal is an outcome; whatever else goes wrong while applying is a fault and stops the
- * member. Callers' threads block; they are meant to be virtual.
+ * <p>A rejected command is an outcome. Any other error while applying is fatal and stops the
+ * member. Calls block and are meant for virtual threads.
  */
 package io.trireme.store.ratis;

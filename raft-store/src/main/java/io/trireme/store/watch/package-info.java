@@ -1,9 +1,9 @@
 /**
- * Watches over the events that a store publishes, the same for every store.
+ * Watches over a store's events, shared by all store implementations.
  *
- * <p>One {@link io.trireme.store.watch.WatchHub} per member holds a ring of recent events. A watch
- * is only a cursor: it reads the ring, or, when it fell behind, the rows. The thread that applies
- * entries publishes and never waits for a watch; each watch is polled by its own reader's thread.
- * Invariant: what is published was written to the rows before.
+ * <p>Each member has one {@link io.trireme.store.watch.WatchHub} with a ring buffer of recent
+ * events. A watch is a cursor: it reads the ring, or the rows if it has fallen behind. The apply
+ * thread publishes events and never waits for a watch. Each watch is polled by its reader's thread.
+ * Invariant: an event is written to the rows before it is published.
  */
 package io.trireme.store.watch;

@@ -1,7 +1,7 @@
 /**
- * Admission: what the cluster's own policies add to an object, or have against it, after decoding
- * and defaulting and before validation. One class per policy, with one method; {@link
- * io.trireme.apiserver.registry.admission.AdmissionChain} runs them in Kubernetes' order. They read
- * other objects through {@link io.trireme.apiserver.ObjectReader} and hold no state.
+ * The built-in admission plugins, which mutate or reject an object after decoding and defaulting
+ * and before validation. Each plugin is one class with one method. {@link
+ * io.trireme.apiserver.registry.admission.AdmissionChain} runs them in Kubernetes' order. They hold
+ * no state and read other objects through {@link io.trireme.apiserver.ObjectReader}.
  */
 package io.trireme.apiserver.registry.admission;

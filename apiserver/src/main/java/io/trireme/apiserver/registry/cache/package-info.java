@@ -1,13 +1,13 @@
 /**
- * The watch cache: what the store holds of every resource, kept up to date by one watch of the
- * store and shared by all readers and watchers of this server.
+ * The watch cache: the stored objects of every resource, kept current by one store watch and shared
+ * by all readers and watchers on this server.
  *
- * <p>One thread, {@link io.trireme.apiserver.registry.cache.CacheFeed}'s, changes all caches, in
- * revision order. It moves its progress on only after every cache holds the changes up to there, so
- * a reader that saw progress R and then takes a snapshot sees everything up to R. Events of a cache
- * are kept in a bounded ring; a watcher is a position in that ring and owns no queue: one that is
- * overtaken is told so and ends. What an object means is left to the registry: here it is a name,
- * labels, selectable fields and a body. Large bodies stay in the store; {@link
+ * <p>The thread of {@link io.trireme.apiserver.registry.cache.CacheFeed} updates all caches in
+ * revision order. It advances its progress only after every cache holds the changes, so a snapshot
+ * taken after seeing progress R includes everything up to R. Each cache keeps its events in a
+ * bounded ring. A watcher is a position in that ring and has no queue; if the ring overtakes it,
+ * its watch ends with an error. The cache sees an object only as a name, labels, selectable fields
+ * and a body. Large bodies stay in the store; {@link
  * io.trireme.apiserver.registry.cache.CacheMemory} holds the budgets.
  */
 package io.trireme.apiserver.registry.cache;

@@ -1,7 +1,7 @@
 /**
- * The subresources that reach into the cluster: log, exec, attach and port-forward of pods, and the
- * proxies to nodes, pods and services. What is meant, and whether it is allowed, is decided here in
- * Kubernetes' words; the bytes are then {@code apiserver.upstream}'s, and a kubelet speaks with the
- * client itself. Runs on the request's own thread.
+ * The connect subresources: pod log, exec, attach and port-forward, and the node, pod and service
+ * proxies. This package resolves and validates the target, with Kubernetes' error messages. {@code
+ * apiserver.upstream} then forwards the bytes between the client and the target. Runs on the
+ * request's thread.
  */
 package io.trireme.apiserver.registry.connect;

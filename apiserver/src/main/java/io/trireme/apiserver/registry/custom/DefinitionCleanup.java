@@ -167,7 +167,8 @@ public final class DefinitionCleanup implements Chore {
                     delete.get();
                 } catch (ExecutionException e) {
                     if (!(e.getCause() instanceof RuntimeException cause)) {
-                        throw new IllegalStateException("a delete failed unexpectedly", e.getCause());
+                        throw new IllegalStateException(
+                                "a delete failed unexpectedly", e.getCause());
                     }
                     note(cause);
                 }

@@ -1,6 +1,6 @@
 /**
- * Custom resources: served as their definitions appear and change ({@link
- * io.trireme.apiserver.registry.custom.CustomResources}), converted between versions, and the
- * upkeep of the definitions themselves.
+ * Custom resources: serving them as their definitions are created and changed ({@link
+ * io.trireme.apiserver.registry.custom.CustomResources}), version conversion, and maintenance of
+ * the definitions.
  */
 package io.trireme.apiserver.registry.custom;

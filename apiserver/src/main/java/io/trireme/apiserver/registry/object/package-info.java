@@ -1,7 +1,6 @@
 /**
- * What all of the registry speaks of: a served resource ({@link
+ * Types shared by the registry: a served resource ({@link
  * io.trireme.apiserver.registry.object.Resource}), a stored object and its metadata, conditional
- * writes to the store with what goes along in the same transaction, and failures in Kubernetes'
- * words.
+ * store writes with their extra transaction operations, and Kubernetes' error messages.
  */
 package io.trireme.apiserver.registry.object;

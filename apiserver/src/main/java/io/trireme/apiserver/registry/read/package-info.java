@@ -1,7 +1,7 @@
 /**
- * Lists and watches, from the caches or the store ({@link
+ * Lists and watches, served from the caches or the store ({@link
  * io.trireme.apiserver.registry.read.Listing}, {@link
- * io.trireme.apiserver.registry.read.Watching}), and the form that objects take in every answer:
- * JSON, Tables, protobuf ({@link io.trireme.apiserver.registry.read.Replies}).
+ * io.trireme.apiserver.registry.read.Watching}), and response encoding as JSON, Tables or protobuf
+ * ({@link io.trireme.apiserver.registry.read.Replies}).
  */
 package io.trireme.apiserver.registry.read;

@@ -189,7 +189,8 @@ final class AllocationRepair implements Chore {
                     .addKeyValue("service", path)
                     .addKeyValue("has", claimed)
                     .addKeyValue("holder", text(entry))
-                    .log("two Services have the same cluster IP or node port; recreate one of them");
+                    .log(
+                            "two Services have the same cluster IP or node port; recreate one of them");
         }
         return foreign;
     }

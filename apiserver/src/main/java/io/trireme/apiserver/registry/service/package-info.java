@@ -1,6 +1,6 @@
 /**
- * Addresses and ports of Services, of which there is one each: given in the transaction that writes
- * the Service ({@link io.trireme.apiserver.registry.service.ServiceAllocation}), put right when
- * somebody else changed them, and the ranges that they come from.
+ * Cluster IPs and node ports of Services: their ranges, their allocation in the transaction that
+ * writes the Service ({@link io.trireme.apiserver.registry.service.ServiceAllocation}), and the
+ * repair of allocations that were changed from outside.
  */
 package io.trireme.apiserver.registry.service;

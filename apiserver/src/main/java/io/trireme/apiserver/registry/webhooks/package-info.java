@@ -1,6 +1,6 @@
 /**
- * Admission webhooks: asks those that ValidatingWebhookConfigurations and
- * MutatingWebhookConfigurations name about writes. Runs on the thread of the request, which waits;
- * those that only judge are asked side by side.
+ * Admission webhooks: calls the webhooks of ValidatingWebhookConfigurations and
+ * MutatingWebhookConfigurations for writes. The request's thread waits for them. Validating
+ * webhooks are called in parallel.
  */
 package io.trireme.apiserver.registry.webhooks;

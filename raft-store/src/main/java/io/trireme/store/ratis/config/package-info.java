@@ -1,5 +1,5 @@
 /**
- * What a member is told: who it is, its group, limits, times and keys. {@link
- * io.trireme.store.ratis.config.StoreConfig} holds all of it; immutable.
+ * A member's configuration: its identity, peers, limits, timeouts and keys, all in the immutable
+ * {@link io.trireme.store.ratis.config.StoreConfig}.
  */
 package io.trireme.store.ratis.config;

@@ -1,2 +1,2 @@
-/** What a member counts and measures, by the names that etcd has for it, and Ratis' own metrics. */
+/** A member's metrics, under etcd's names, and Ratis' own metrics. */
 package io.trireme.store.ratis.metrics;

@@ -1,5 +1,6 @@
 /**
- * The rows of a member in RocksDB ({@link io.trireme.store.ratis.rows.RocksRows}), and how entries
- * of the log are written to them. One thread writes; any may read a view, which is of one moment.
+ * A member's rows in RocksDB ({@link io.trireme.store.ratis.rows.RocksRows}), and the writing of
+ * log entries to them. One thread writes. Any thread may read a view, which is a consistent
+ * snapshot.
  */
 package io.trireme.store.ratis.rows;

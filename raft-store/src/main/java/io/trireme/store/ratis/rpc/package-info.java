@@ -1,8 +1,8 @@
 /**
- * Ratis' server on this store's transport: its settings ({@link
- * io.trireme.store.ratis.rpc.RaftSettings}), what a leader sends ({@link
- * io.trireme.store.ratis.rpc.StoreLogAppender}), and who answers other members ({@link
- * io.trireme.store.ratis.rpc.ServedCalls}). Elections, the log, commits and changes of members are
- * Ratis' own.
+ * Runs Ratis' server on this store's transport: its settings ({@link
+ * io.trireme.store.ratis.rpc.RaftSettings}), log replication from the leader ({@link
+ * io.trireme.store.ratis.rpc.StoreLogAppender}), and the handlers for peers' calls ({@link
+ * io.trireme.store.ratis.rpc.ServedCalls}). Ratis itself implements elections, the log, commits and
+ * membership changes.
  */
 package io.trireme.store.ratis.rpc;

@@ -1,7 +1,6 @@
 /**
- * What Ratis' updater thread calls with each entry of the log ({@link
- * io.trireme.store.ratis.statemachine.StoreStateMachine}), the state of this member that it
- * changes, and the work that no entry waits for: checkpoints, compaction, the comparison with other
- * members.
+ * The state machine that Ratis' updater thread calls for each log entry ({@link
+ * io.trireme.store.ratis.statemachine.StoreStateMachine}), the member's local state, and background
+ * work: checkpoints, compaction and state hash comparison with other members.
  */
 package io.trireme.store.ratis.statemachine;
