@@ -60,7 +60,28 @@ public final class ClusterPki {
 
     public static ClusterPki openOrCreate(Path folder, Instant now) throws IOException {
         PrivateFolder.make(folder);
-        return new ClusterPki(folder, now);
+        var pki = new ClusterPki(folder, now);
+        if (!Files.exists(RecoveryKey.file(folder))) {
+            RecoveryKey.create(RecoveryKey.file(folder));
+        }
+        return pki;
+    }
+
+    /**
+     * Issues all that one machine needs from the {@link SharedSecrets} in its pki-dir: the server's
+     * certificates, and the operator's for the API and the etcd port. Never creates a CA.
+     *
+     * @param addresses the names and IP addresses at which others reach this server, and the first
+     *     address of the Service range
+     * @throws ConfigException if a shared secret is missing
+     */
+    public static void issueMachine(Path pkiDir, String name, List<String> addresses, Instant now)
+            throws IOException {
+        var _ = SharedSecrets.read(pkiDir);
+        var pki = new ClusterPki(pkiDir, now);
+        pki.issueServer(name, addresses);
+        pki.issueAdmin();
+        pki.issueEtcdClient();
     }
 
     /**

@@ -9,6 +9,7 @@ import org.bouncycastle.util.io.pem.PemWriter;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -53,6 +54,14 @@ final class PemFiles {
      */
     static PrivateKey readPrivateKey(Path file) throws IOException {
         return read(file, Pem::privateKey);
+    }
+
+    /** The text of a file, which an editor may have saved with a byte order mark. */
+    static String readText(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        boolean utf16 = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe;
+        return new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                .replace("\uFEFF", "");
     }
 
     private static <T> T read(Path file, Function<byte[], T> reader) throws IOException {

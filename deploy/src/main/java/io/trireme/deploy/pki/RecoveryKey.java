@@ -1,0 +1,99 @@
+package io.trireme.deploy.pki;
+
+import io.trireme.deploy.config.ConfigException;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * The AES-256 key that seals the secrets beside a backup. Its file is one line of base64. A sealed
+ * message is a random nonce followed by the AES-GCM ciphertext and tag.
+ */
+public final class RecoveryKey {
+    public static final String FILE_NAME = "recovery.key";
+
+    private static final int KEY_BYTES = 32;
+    private static final int NONCE_BYTES = 12;
+    private static final int TAG_BYTES = 16;
+    private static final int FILE_BYTES_MAX = 4096;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final SecretKeySpec key;
+
+    private RecoveryKey(byte[] key) {
+        this.key = new SecretKeySpec(key, "AES");
+    }
+
+    /** The key's file in a pki-dir, whether it exists or not. */
+    public static Path file(Path pkiDir) {
+        return pkiDir.resolve(FILE_NAME);
+    }
+
+    static void create(Path file) throws IOException {
+        byte[] key = new byte[KEY_BYTES];
+        RANDOM.nextBytes(key);
+        PemFiles.write(file, Base64.getEncoder().encodeToString(key) + "\n", true);
+    }
+
+    /**
+     * @throws ConfigException if the file is missing or is not a recovery key
+     */
+    public static RecoveryKey read(Path file) throws IOException {
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            throw new ConfigException("the recovery key " + file + " is missing or cannot be read");
+        }
+        String text = Files.size(file) > FILE_BYTES_MAX ? "" : PemFiles.readText(file).strip();
+        if (!text.matches("[A-Za-z0-9+/]{43}=")) {
+            throw new ConfigException(
+                    file + " is not a recovery key, which is one line of 44 base64 characters");
+        }
+        return new RecoveryKey(Base64.getDecoder().decode(text));
+    }
+
+    /** Encrypts a message. The header is authenticated, but is not part of the result. */
+    public byte[] seal(byte[] header, byte[] message) {
+        byte[] nonce = new byte[NONCE_BYTES];
+        RANDOM.nextBytes(nonce);
+        try {
+            byte[] sealed = cipher(Cipher.ENCRYPT_MODE, nonce, header).doFinal(message);
+            return ByteBuffer.allocate(NONCE_BYTES + sealed.length).put(nonce).put(sealed).array();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JDK has no AES-GCM", e);
+        }
+    }
+
+    /** Decrypts a message; empty if it is damaged or was sealed with another key. */
+    public Optional<byte[]> unseal(byte[] header, byte[] sealed) {
+        if (sealed.length < NONCE_BYTES + TAG_BYTES) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    cipher(Cipher.DECRYPT_MODE, Arrays.copyOf(sealed, NONCE_BYTES), header)
+                            .doFinal(sealed, NONCE_BYTES, sealed.length - NONCE_BYTES));
+        } catch (AEADBadTagException _) {
+            return Optional.empty();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JDK has no AES-GCM", e);
+        }
+    }
+
+    private Cipher cipher(int mode, byte[] nonce, byte[] header) throws GeneralSecurityException {
+        var cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
+        cipher.updateAAD(header);
+        return cipher;
+    }
+}
