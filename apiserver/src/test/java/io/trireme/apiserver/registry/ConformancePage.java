@@ -48,7 +48,7 @@ public final class ConformancePage {
 
     /** This part as it should be. */
     public String expected(List<Topic> topics) throws IOException {
-        var table = new StringBuilder("| topic | equal | of | passed over |\n|---|---|---|---|\n");
+        var table = new StringBuilder("| topic | equal | of | skipped |\n|---|---|---|---|\n");
         var details = new StringBuilder();
         int equalInAll = 0;
         int comparedInAll = 0;
