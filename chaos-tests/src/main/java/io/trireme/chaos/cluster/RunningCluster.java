@@ -76,7 +76,28 @@ public final class RunningCluster implements AutoCloseable {
      */
     public static RunningCluster up(Path root, int servers, int nodes, String runtime)
             throws IOException, InterruptedException {
-        var cluster = new RunningCluster(TriremeScript.require(), root.toAbsolutePath());
+        return up(TriremeScript.require(), root, servers, nodes, runtime);
+    }
+
+    /**
+     * Starts a cluster whose servers have the default JVM options and a fixed maximum heap, also
+     * after a restart.
+     *
+     * @param heap such as {@code 1g}
+     */
+    public static RunningCluster upWithHeap(int servers, int nodes, String heap)
+            throws IOException, InterruptedException {
+        var script =
+                TriremeScript.require()
+                        .with("TRIREME_HEAP_MAX", heap)
+                        .with("TRIREME_JAVA_OPTIONS", "");
+        return up(script, Files.createTempDirectory("trireme-cluster-"), servers, nodes, "hollow");
+    }
+
+    private static RunningCluster up(
+            TriremeScript script, Path root, int servers, int nodes, String runtime)
+            throws IOException, InterruptedException {
+        var cluster = new RunningCluster(script, root.toAbsolutePath());
         Runtime.getRuntime().addShutdownHook(cluster.atExit);
         var result =
                 cluster.trireme(

@@ -8,10 +8,26 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** The repository's {@code ./trireme}, run on what Maven has packaged. */
-public record TriremeScript(Path script) {
+public record TriremeScript(Path script, Map<String, String> environment) {
     private static final Duration LIMIT = Duration.ofMinutes(6);
+
+    public TriremeScript {
+        environment = Map.copyOf(environment);
+    }
+
+    public TriremeScript(Path script) {
+        this(script, Map.of("TRIREME_NO_BUILD", "1"));
+    }
+
+    /** The same script with one more environment variable. */
+    TriremeScript with(String name, String value) {
+        var variables = new TreeMap<>(environment);
+        variables.put(name, value);
+        return new TriremeScript(script, variables);
+    }
 
     /**
      * Finds the script above the working folder.
@@ -57,6 +73,6 @@ public record TriremeScript(Path script) {
     RunningCommand start(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(script.toString()));
         command.addAll(Arrays.asList(arguments));
-        return RunningCommand.start(command, Map.of("TRIREME_NO_BUILD", "1"), "");
+        return RunningCommand.start(command, environment, "");
     }
 }
