@@ -18,7 +18,7 @@ import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
 /** Looks into the virtual machine of a server on this machine. */
-final class ServerVm implements AutoCloseable {
+public final class ServerVm implements AutoCloseable {
     private static final Map<String, String> SAMPLES =
             Map.of(
                     "jdk.CPUTimeSample#enabled", "true",
@@ -45,7 +45,7 @@ final class ServerVm implements AutoCloseable {
 
     /** The address comes from the agent that was just started, not from anybody else. */
     @SuppressWarnings("BanJNDI")
-    static ServerVm of(ProcessHandle process) throws IOException {
+    public static ServerVm of(ProcessHandle process) throws IOException {
         try {
             var machine = VirtualMachine.attach(Long.toString(process.pid()));
             try {
@@ -66,7 +66,7 @@ final class ServerVm implements AutoCloseable {
     }
 
     /** What is reachable on its heap now. */
-    long liveHeapBytes() {
+    public long liveHeapBytes() {
         memory.gc();
         return memory.getHeapMemoryUsage().getUsed();
     }
