@@ -1,7 +1,9 @@
 package io.trireme.benchmarks.overload;
 
 import io.trireme.chaos.overload.ApiCaller;
+import io.trireme.chaos.overload.RepeatingClients;
 
+import java.io.IOException;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -13,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * The result of creating objects until a server returns 507.
  *
- * @param failed creates with any other error
+ * @param failed creates with any other error or without a response
  * @param full whether a create got 507
  */
 record Fill(int stored, int failed, boolean full, double seconds) {
@@ -31,7 +33,7 @@ record Fill(int stored, int failed, boolean full, double seconds) {
                     while (!full.get()
                             && failed.get() < FAILURES_MAX
                             && left.decrementAndGet() >= 0) {
-                        switch (caller.post(path, json)) {
+                        switch (post(caller, path, json)) {
                             case 201 -> stored.incrementAndGet();
                             case 507 -> full.set(true);
                             default -> failed.incrementAndGet();
@@ -46,6 +48,15 @@ record Fill(int stored, int failed, boolean full, double seconds) {
             }
         }
         return new Fill(stored.get(), failed.get(), full.get(), Servers.secondsSince(start));
+    }
+
+    private static int post(ApiCaller caller, String path, String json)
+            throws InterruptedException {
+        try {
+            return caller.post(path, json);
+        } catch (IOException _) {
+            return RepeatingClients.NO_RESPONSE;
+        }
     }
 
     @Override
