@@ -17,6 +17,7 @@ final class TenantFlood {
     private static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/quiet/leases";
     private static final Duration INTERVAL = Duration.ofMillis(20);
     private static final Duration RAMP_UP = Duration.ofSeconds(5);
+    private static final Duration RAMP_UP_MAX = Duration.ofMinutes(3);
     private static final int FLOODERS = 260;
     private static final double GOAL = 3;
 
@@ -59,7 +60,7 @@ final class TenantFlood {
         try (var flood =
                 RepeatingClients.start(
                         "flood", FLOODERS, Duration.ZERO, _ -> noisy.post(maps, map))) {
-            Thread.sleep(RAMP_UP);
+            awaitRampUp(flood);
             var loaded = renewForWindow();
             double ratio = loaded.p99Millis() / baseline.p99Millis();
             int failed = baseline.failed() + loaded.failed();
@@ -76,6 +77,18 @@ final class TenantFlood {
                             flood),
                     ratio <= GOAL && failed == 0);
         }
+    }
+
+    /** A flood whose clients are still connecting is not yet a flood. */
+    private static void awaitRampUp(RepeatingClients flood)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        do {
+            if (System.nanoTime() - start > RAMP_UP_MAX.toNanos()) {
+                throw new IOException("too few responses after " + RAMP_UP_MAX + ": " + flood);
+            }
+            Thread.sleep(RAMP_UP);
+        } while (flood.total() - flood.count(RepeatingClients.NO_RESPONSE) < FLOODERS);
     }
 
     /** Renews one request at a time, as a Lease's holder does. */
