@@ -36,18 +36,21 @@ final class DefinitionCleanupTest {
 
     /** Makes a resource {@code plural.t.example.com} and waits until it is established. */
     private void define(String plural) throws InterruptedException {
+        submit(plural, "K" + plural);
+        await(() -> registry.get(definition(plural)).body().contains("InitialNamesAccepted"));
+    }
+
+    private void submit(String plural, String kind) throws InterruptedException {
         String definition =
                 """
                 {"metadata": {"name": "%1$s.t.example.com"},
                  "spec": {"group": "t.example.com", "scope": "Cluster",
-                  "names": {"plural": "%1$s", "kind": "Kind-%1$s"},
+                  "names": {"plural": "%1$s", "kind": "%2$s"},
                   "versions": [{"name": "v1", "served": true, "storage": true,
                                 "schema": {"openAPIV3Schema": {"type": "object"}}}]}}
                 """
-                        .formatted(plural)
-                        .replace("Kind-", "K");
+                        .formatted(plural, kind);
         assertEquals(201, registry.call("POST", DEFINITIONS, definition).status());
-        await(() -> registry.get(definition(plural)).body().contains("InitialNamesAccepted"));
     }
 
     private static String definition(String plural) {
@@ -69,6 +72,17 @@ final class DefinitionCleanupTest {
                         """
                                 .formatted(plural, name, finalizers));
         assertEquals(201, created.status(), created.body());
+    }
+
+    @Test
+    void unchangedDefinitionGetsItsKindWhenTheHolderIsDeleted() throws Exception {
+        define("first");
+        submit("second", "Kfirst");
+        await(() -> registry.get(definition("second")).body().contains("KindConflict"));
+
+        assertEquals(200, registry.call("DELETE", definition("first"), "").status());
+
+        await(() -> registry.get(definition("second")).body().contains("InitialNamesAccepted"));
     }
 
     @Test

@@ -9,6 +9,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -19,6 +20,9 @@ import java.util.TreeMap;
 public final class DefinitionUpkeep implements Chore {
     private final StoredDefinitions definitions;
     private final Clock clock;
+
+    /** By group, the definitions in which the last round found nothing to change. */
+    private Map<String, List<ObjectNode>> settled = Map.of();
 
     public DefinitionUpkeep(StoredDefinitions definitions, Clock clock) {
         this.definitions = definitions;
@@ -34,9 +38,18 @@ public final class DefinitionUpkeep implements Chore {
                             crd.path("spec").path("group").asString(""), _ -> new ArrayList<>())
                     .add(crd);
         }
-        for (var group : groups.values()) {
-            accept(group);
+        var unchanged = new TreeMap<String, List<ObjectNode>>();
+        for (var group : groups.entrySet()) {
+            var before = List.copyOf(group.getValue());
+            // Outlines of unchanged definitions are the same objects, so comparing them is cheap.
+            if (!before.equals(settled.get(group.getKey()))) {
+                accept(group.getValue());
+            }
+            if (before.equals(group.getValue())) {
+                unchanged.put(group.getKey(), before);
+            }
         }
+        settled = unchanged;
     }
 
     private void accept(List<ObjectNode> all) throws InterruptedException {
