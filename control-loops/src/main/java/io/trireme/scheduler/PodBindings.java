@@ -1,188 +1,170 @@
 package io.trireme.scheduler;
 
-import static java.util.Objects.requireNonNull;
-
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.ObjectKey;
-import io.trireme.scheduler.core.NodeState;
-import io.trireme.scheduler.core.PodRequest;
-import io.trireme.scheduler.volume.Preparation;
-import io.trireme.scheduler.volume.VolumeWriter;
+import io.trireme.client.retry.Backoff;
+import io.trireme.scheduler.core.Assumption;
+import io.trireme.scheduler.framework.PodInfo;
+import io.trireme.scheduler.framework.Status;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
- * Brings pods to the nodes that one term has chosen, each on a short-lived thread; as many at once
- * as there are permits. A pod has its room from the choice on, and keeps it until it is known that
- * nothing was written.
+ * The binding cycles of one term, each on a thread of its own. A pod stays assumed on its node
+ * until it is known that no binding was written.
  */
 final class PodBindings {
     private static final Logger log = LoggerFactory.getLogger(PodBindings.class);
 
-    private final TermParts parts;
-    private final Attempts attempts;
-    private final VolumeWriter volumeWriter;
+    /** Decisions pause while this many bindings wait for the API server. */
+    private static final int BACKLOG_MAX = 1024;
 
-    /** Pods that were assumed on a node and whose binding is not known to be written. */
-    private final Set<ObjectKey> unconfirmed = ConcurrentHashMap.newKeySet();
+    private final SchedulingTerm term;
+    private final int concurrency;
+    private final Semaphore calls;
+    private final AtomicInteger backlog = new AtomicInteger();
 
-    /** Pods that have room on a node while their volumes are made ready; none was bound yet. */
-    private final Set<ObjectKey> preparing = ConcurrentHashMap.newKeySet();
+    PodBindings(SchedulingTerm term, int concurrency) {
+        this.term = term;
+        this.concurrency = concurrency;
+        this.calls = new Semaphore(concurrency, true);
+    }
 
-    PodBindings(TermParts parts, Attempts attempts) {
-        this.parts = requireNonNull(parts, "parts");
-        this.attempts = requireNonNull(attempts, "attempts");
-        this.volumeWriter = new VolumeWriter(parts.client(), parts.volumes());
+    boolean hasCapacity() {
+        return backlog.get() < BACKLOG_MAX;
     }
 
     /**
-     * A pod comes up for a decision. If its volumes were made ready, they lead it to the same node
-     * again, or have set it free.
+     * @param done receives a success if the pod is bound
      */
-    void reconsider(ObjectKey key) {
-        if (preparing.remove(key)) {
-            release(key);
-        }
+    void start(Assumption assumption, Consumer<Status> done) {
+        term.start("bind-" + assumption.pod().key(), () -> run(assumption, done))
+                .ifPresent(thread -> assumption.onGone(thread::interrupt));
     }
 
-    /** The node that a pod may be bound to: on another one its room would be taken twice. */
-    Optional<String> assumedNode(ObjectKey key) {
-        return unconfirmed.contains(key) ? parts.nodes().nodeOf(key) : Optional.empty();
-    }
-
-    /** A pod is bound or gone, as the watch tells. */
-    void forget(ObjectKey key) {
-        unconfirmed.remove(key);
-    }
-
-    /**
-     * Takes the room on a node for a pod, and has it brought there.
-     *
-     * @param nodes those among which it was chosen
-     */
-    void begin(PodRequest request, String node, List<NodeState> nodes) throws InterruptedException {
-        parts.nodes().place(request, node);
-        if (request.volumes().areReady()) {
-            unconfirmed.add(request.key());
-            startBinding(request, node);
-        } else {
-            preparing.add(request.key());
-            startPreparing(request, node, nodes);
-        }
-    }
-
-    private void startPreparing(PodRequest request, String name, List<NodeState> nodes)
-            throws InterruptedException {
-        Preparation preparation =
-                nodes.stream()
-                        .filter(node -> node.name().equals(name))
-                        .findFirst()
-                        .flatMap(node -> request.volumes().preparation(node.node()))
-                        .orElseThrow();
-        start("prepare-", request.key(), name, () -> prepare(request.key(), preparation));
-    }
-
-    /** The pod waits until its claims have changed. */
-    private void prepare(ObjectKey key, Preparation preparation) throws InterruptedException {
-        volumeWriter.write(preparation);
-        parts.queue().park(key);
-    }
-
-    /** Binds a pod that has its room, perhaps again. */
-    void startBinding(PodRequest request, String node) throws InterruptedException {
-        start("bind-", request.key(), node, () -> bind(request, node));
-    }
-
-    private void bind(PodRequest request, String node) throws InterruptedException {
-        var key = request.key();
+    private void run(Assumption assumption, Consumer<Status> done) throws InterruptedException {
+        Status status = Status.error("the binding was interrupted");
         try {
-            parts.client()
+            Status prepared = assumption.prepare();
+            status = prepared.isSuccess() ? bind(assumption) : prepared;
+            if (status.isSuccess()) {
+                announce(assumption);
+            } else {
+                log.atWarn()
+                        .addKeyValue("pod", assumption.pod().key())
+                        .addKeyValue("node", assumption.nodeName())
+                        .addKeyValue("reason", status.message())
+                        .log("pod was not bound");
+            }
+        } catch (RuntimeException e) {
+            log.atError()
+                    .addKeyValue("pod", assumption.pod().key())
+                    .setCause(e)
+                    .log("binding cycle failed");
+            status = status.isSuccess() ? status : Status.error(e.toString());
+        } finally {
+            done.accept(status);
+        }
+    }
+
+    private void announce(Assumption assumption) throws InterruptedException {
+        PodInfo pod = assumption.pod();
+        log.atDebug()
+                .addKeyValue("pod", pod.key())
+                .addKeyValue("node", assumption.nodeName())
+                .log("pod bound");
+        term.events(pod.schedulerName())
+                .normal(
+                        pod.pod(),
+                        "Scheduled",
+                        "Successfully assigned " + pod.key() + " to " + assumption.nodeName());
+        assumption.postBind();
+    }
+
+    /** Repeats the call, for the same node, until its outcome is known. */
+    private Status bind(Assumption assumption) throws InterruptedException {
+        term.statuses().settle(assumption.pod().key());
+        var backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10));
+        boolean inDoubt = false;
+        while (assumption.observed() == Assumption.Observed.PENDING) {
+            try {
+                return call(assumption);
+            } catch (RuntimeException e) {
+                boolean unknown = mayBeBound(e);
+                // An extender's failure says nothing about what it wrote.
+                inDoubt |=
+                        unknown
+                                || !(e instanceof ApiClientException
+                                        || e instanceof ApiUnreachableException);
+                if (!unknown && (!inDoubt || isKnownUnbound(assumption.pod()))) {
+                    return Status.error("binding rejected: " + e.getMessage());
+                }
+                log.atWarn()
+                        .addKeyValue("pod", assumption.pod().key())
+                        .addKeyValue("node", assumption.nodeName())
+                        .addKeyValue("reason", e.getMessage())
+                        .log("outcome of a binding is unknown, retrying");
+            }
+            Thread.sleep(backoff.next());
+        }
+        return assumption.observed() == Assumption.Observed.BOUND
+                ? Status.SUCCESS
+                : Status.error("the pod is gone");
+    }
+
+    /** A conflict may mean that an earlier call has bound the pod. */
+    private static boolean mayBeBound(RuntimeException failure) {
+        return switch (failure) {
+            case ApiClientException e -> e.outcomeUnknown() || e.isConflict();
+            case ApiUnreachableException e -> e.outcomeUnknown();
+            default -> false;
+        };
+    }
+
+    private boolean isKnownUnbound(PodInfo pod) throws InterruptedException {
+        try {
+            return term.client()
                     .resource(Pod.class)
-                    .bind(key.namespace(), key.name(), request.uid(), node);
-        } catch (ApiClientException e) {
-            // A conflict may mean that an earlier try, with unknown outcome, has bound the pod.
-            if (!e.outcomeUnknown() && !e.isConflict()) {
-                setFree(key);
-            }
-            throw e;
-        } catch (ApiUnreachableException e) {
-            if (!e.outcomeUnknown()) {
-                setFree(key);
-            }
-            throw e;
-        }
-        unconfirmed.remove(key);
-        parts.queue().remove(key);
-        attempts.scheduled().inc();
-        log.atDebug().addKeyValue("pod", key).addKeyValue("node", node).log("pod bound");
-        parts.events()
-                .normal(request.pod(), "Scheduled", "Successfully assigned " + key + " to " + node);
-    }
-
-    /** Nothing was written. With any other outcome the watch or the next try tells. */
-    private void setFree(ObjectKey key) {
-        unconfirmed.remove(key);
-        release(key);
-    }
-
-    @FunctionalInterface
-    private interface Work {
-        void run() throws InterruptedException;
-    }
-
-    /** Waits for a permit; a pod whose work fails is tried again. */
-    private void start(String prefix, ObjectKey key, String node, Work work)
-            throws InterruptedException {
-        parts.permits().acquire();
-        Thread.ofVirtual()
-                .name(prefix + key)
-                .start(
-                        () -> {
-                            try {
-                                work.run();
-                            } catch (InterruptedException _) {
-                                Thread.currentThread().interrupt();
-                            } catch (RuntimeException | Error e) {
-                                giveUp(key, node, e);
-                            } finally {
-                                parts.permits().release();
-                            }
-                        });
-    }
-
-    private void giveUp(ObjectKey key, String node, Throwable failure) {
-        boolean understood =
-                failure instanceof ApiClientException || failure instanceof ApiUnreachableException;
-        attempts.failed().inc();
-        log.atLevel(understood ? Level.WARN : Level.ERROR)
-                .addKeyValue("pod", key)
-                .addKeyValue("node", node)
-                .addKeyValue("reason", failure.getMessage())
-                .setCause(understood ? null : failure)
-                .log("pod could not be brought to its node, will try again");
-        parts.queue().retry(key);
-    }
-
-    private void release(ObjectKey key) {
-        if (parts.pods().find(key).filter(Scheduler::isBound).isEmpty()) {
-            parts.nodes().release(key);
+                    .find(pod.key())
+                    .map(PodStates::node)
+                    .orElse("")
+                    .isEmpty();
+        } catch (ApiClientException | ApiUnreachableException _) {
+            return false;
         }
     }
 
-    /** After the term what it assumed belongs to nobody: the watch tells the truth. */
-    void releaseAll() {
-        var all = new TreeSet<>(unconfirmed);
-        all.addAll(preparing);
-        all.forEach(this::release);
+    private Status call(Assumption assumption) throws InterruptedException {
+        backlog.incrementAndGet();
+        try {
+            calls.acquire();
+            try {
+                return assumption.bind();
+            } finally {
+                calls.release();
+            }
+        } finally {
+            if (backlog.getAndDecrement() == BACKLOG_MAX) {
+                term.wake();
+            }
+        }
+    }
+
+    /** Waits for the calls that are under way or queued; no more start afterwards. */
+    void drain(Duration limit) throws InterruptedException {
+        if (!calls.tryAcquire(concurrency, limit.toNanos(), TimeUnit.NANOSECONDS)) {
+            log.atInfo()
+                    .addKeyValue("bindings", backlog.get())
+                    .log("term ends with bindings in flight");
+        }
     }
 }

@@ -1,166 +1,144 @@
 package io.trireme.scheduler;
 
-import static java.util.Objects.requireNonNull;
-
-import com.codahale.metrics.Timer;
+import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.trireme.client.ApiClientException;
-import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.ObjectKey;
-import io.trireme.client.retry.RestartingThread;
-import io.trireme.scheduler.core.Decision;
-import io.trireme.scheduler.core.NodeState;
-import io.trireme.scheduler.core.PodRequest;
-import io.trireme.scheduler.core.SchedulingCycle;
-import io.trireme.scheduler.plugin.Plugins;
-import io.trireme.scheduler.volume.PodVolumes;
+import io.trireme.client.ApiClient;
+import io.trireme.client.events.ApiEventRecorder;
+import io.trireme.client.events.EventRecorder;
+import io.trireme.client.informer.Informer;
+import io.trireme.scheduler.framework.Handle;
+import io.trireme.scheduler.framework.Profile;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.List;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * The scheduler at work for one term: a thread that decides, while {@link PodBindings} binds. All
- * writes are fenced by the term.
- */
+/** One term as leader: its fenced client, its event recorders and the threads that write. */
 final class SchedulingTerm implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SchedulingTerm.class);
+    private static final Duration DRAIN_LIMIT = Duration.ofSeconds(1);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
-    private static final Duration SYNC_LIMIT = Duration.ofSeconds(1);
+    private static final ScopedValue<SchedulingTerm> CURRENT = ScopedValue.newInstance();
 
-    private final TermParts parts;
-    private final Attempts attempts;
+    private final ApiClient client;
+    private final Map<String, ApiEventRecorder> recorders = new HashMap<>();
+    private final PodStatusWriter statuses;
     private final PodBindings bindings;
-    private final Refusals refusals;
-    private final SchedulingCycle cycle = new SchedulingCycle(Plugins.filters(), Plugins.scores());
-    private final Timer decisionTime;
-    private final RestartingThread thread;
+    private final TermBarrier barrier;
+    private final Runnable wake;
+    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /** Where the search for a node begins, so that it goes around. */
-    private int start;
-
-    private SchedulingTerm(TermParts parts) {
-        this.parts = requireNonNull(parts, "parts");
-        this.attempts = Attempts.of(parts.metrics());
-        this.bindings = new PodBindings(parts, attempts);
-        this.refusals =
-                new Refusals(
-                        new PodScheduledCondition(parts.client(), parts.clock()), parts.events());
-        this.decisionTime =
-                parts.metrics().timer("scheduler_scheduling_algorithm_duration_seconds");
-        this.thread = new RestartingThread("scheduler", this::run);
-    }
-
-    static SchedulingTerm start(TermParts parts) {
-        var term = new SchedulingTerm(parts);
-        term.thread.start();
-        return term;
-    }
-
-    private void run() throws InterruptedException {
-        // Without all pods in view nodes would look emptier than they are.
-        while (!parts.informers().awaitSynced(SYNC_LIMIT)) {
-            log.atInfo()
-                    .addKeyValue("unsynced", parts.informers().unsynced())
-                    .log("scheduler waits for its caches");
-        }
-        // Bindings of the last term may still change what is known of nodes and pods.
-        parts.permits().acquire(permitsMax());
-        parts.permits().release(permitsMax() - 1);
-        try {
-            Optional<ObjectKey> key = parts.queue().take();
-            while (key.isPresent() && !closed) {
-                scheduleSafely(key.get());
-                key = parts.queue().take();
-            }
-        } finally {
-            parts.permits().release();
-        }
-    }
-
-    private int permitsMax() {
-        return 1 + parts.config().bindingsMax();
-    }
-
-    private void scheduleSafely(ObjectKey key) throws InterruptedException {
-        try {
-            schedule(key);
-        } catch (RuntimeException | Error e) {
-            // One pod that cannot be handled must not keep the others from their nodes.
-            attempts.failed().inc();
-            log.atError().addKeyValue("pod", key).setCause(e).log("pod could not be scheduled");
-            parts.queue().retry(key);
-        }
-    }
-
-    private void schedule(ObjectKey key) throws InterruptedException {
-        bindings.reconsider(key);
-        Optional<Pod> found = parts.pods().find(key);
-        if (found.isEmpty()
-                || Scheduler.isBound(found.get())
-                || found.get().getMetadata().getDeletionTimestamp() != null) {
-            bindings.forget(key);
-            parts.queue().remove(key);
-            return;
-        }
-        Optional<String> assumed = bindings.assumedNode(key);
-        if (assumed.isPresent()) {
-            bindings.startBinding(PodRequest.of(found.get()), assumed.get());
-            return;
-        }
-        var request = PodRequest.of(found.get(), PodVolumes.of(found.get(), parts.volumes()));
-        List<NodeState> nodes = parts.nodes().snapshot();
-        switch (decide(request, nodes)) {
-            case Decision.Chosen(var node, _) -> bindings.begin(request, node, nodes);
-            case Decision.Unplaced unplaced -> {
-                attempts.unschedulable().inc();
-                park(request, unplaced.message());
-            }
-        }
-    }
-
-    private Decision decide(PodRequest request, List<NodeState> nodes) {
-        try (var _ = decisionTime.time()) {
-            return cycle.decide(request, nodes, start++);
-        }
-    }
-
-    private void park(PodRequest request, String message) throws InterruptedException {
-        try {
-            refusals.tell(request.pod(), message);
-        } catch (ApiClientException | ApiUnreachableException e) {
-            log.atWarn()
-                    .addKeyValue("pod", request.key())
-                    .addKeyValue("reason", e.getMessage())
-                    .log("pod's condition could not be written");
-        }
-        parts.queue().park(request.key());
-    }
-
     /**
-     * Ends the decisions and waits for bindings that are being written, for five seconds. What they
-     * assumed is free afterwards.
+     * @param client carries the term's fence
+     * @param wake called when {@link #mayDecide} has changed
      */
-    @Override
-    public void close() {
-        closed = true;
-        thread.interrupt();
+    SchedulingTerm(
+            SchedulerConfig config,
+            ApiClient client,
+            Informer<Pod> pods,
+            InstantSource clock,
+            MetricRegistry metrics,
+            Runnable wake) {
+        this.client = client;
+        this.wake = wake;
+        for (Profile profile : config.policy().profiles()) {
+            recorders.put(
+                    profile.schedulerName(),
+                    ApiEventRecorder.open(client, profile.schedulerName(), "", clock, metrics));
+        }
+        statuses = new PodStatusWriter(this, clock);
+        bindings = new PodBindings(this, config.bindingsMax());
+        barrier = new TermBarrier(this, pods);
+    }
+
+    /** The term that started the calling thread. */
+    static Optional<SchedulingTerm> ofThisThread() {
+        return CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
+    }
+
+    ApiClient client() {
+        return client;
+    }
+
+    EventRecorder events(String profile) {
+        return recorders.get(profile);
+    }
+
+    PodStatusWriter statuses() {
+        return statuses;
+    }
+
+    PodBindings bindings() {
+        return bindings;
+    }
+
+    void wake() {
+        wake.run();
+    }
+
+    /** For the scheduling thread, when a pod is ready. */
+    boolean mayDecide() {
+        return !closed && barrier.isPassed() && bindings.hasCapacity();
+    }
+
+    /** Runs work on a new thread, unless the term has ended. */
+    synchronized Optional<Thread> start(String name, Handle.ApiWork work) {
+        if (closed) {
+            return Optional.empty();
+        }
+        Thread thread =
+                Thread.ofVirtual()
+                        .name(name)
+                        .unstarted(
+                                () -> ScopedValue.where(CURRENT, this).run(() -> run(name, work)));
+        threads.add(thread);
+        thread.start();
+        return Optional.of(thread);
+    }
+
+    private void run(String name, Handle.ApiWork work) {
         try {
-            if (parts.permits()
-                    .tryAcquire(permitsMax(), CLOSE_LIMIT.toNanos(), TimeUnit.NANOSECONDS)) {
-                parts.permits().release(permitsMax());
-            } else {
-                log.atWarn().log("bindings of an ended term are still being written");
-            }
+            work.run();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        } catch (RuntimeException | Error e) {
+            log.atError().addKeyValue("work", name).setCause(e).log("scheduler's API call failed");
+        } finally {
+            threads.remove(Thread.currentThread());
         }
-        bindings.releaseAll();
+    }
+
+    /** Lets the bindings that are being written finish for a second, and interrupts all else. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        try {
+            bindings.drain(DRAIN_LIMIT);
+            threads.forEach(Thread::interrupt);
+            long deadline = System.nanoTime() + CLOSE_LIMIT.toNanos();
+            for (Thread thread : threads) {
+                if (!thread.join(Duration.ofNanos(deadline - System.nanoTime()))) {
+                    log.atWarn()
+                            .addKeyValue("thread", thread.getName())
+                            .log("thread of an ended term is still running");
+                    break;
+                }
+            }
+        } catch (InterruptedException _) {
+            threads.forEach(Thread::interrupt);
+            Thread.currentThread().interrupt();
+        }
+        recorders.values().forEach(ApiEventRecorder::close);
     }
 }

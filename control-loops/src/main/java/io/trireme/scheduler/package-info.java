@@ -1,10 +1,9 @@
 /**
- * The scheduler: gives each unbound pod a node, in three phases: filter (predicate), score
- * (prioritize), bind. The decision is pure ({@code core}, {@code plugin}, and of {@code volume}
- * what a pod's claims ask for); {@link io.trireme.scheduler.Scheduler} keeps its caches warm on
- * every server and binds only while it leads, with fenced writes.
+ * The scheduler's shell: informers, leader election, threads and API writes around the decisions of
+ * {@code core}. {@link io.trireme.scheduler.Scheduler} is the entry point.
  *
- * <p>One virtual thread decides; bindings are written by a bounded number of others, meanwhile the
- * pod counts as being on its node (it is assumed).
+ * <p>One virtual thread per server keeps the cache and the queue current, and decides during a term
+ * as leader. It never waits for the API server: bindings and status updates run on threads of the
+ * term, with its fence.
  */
 package io.trireme.scheduler;

@@ -14,7 +14,7 @@ public record HostPort(String protocol, String address, int port) {
     private static final String ANY_ADDRESS = "0.0.0.0";
 
     /** The host ports of the containers and sidecars. */
-    static List<HostPort> of(PodSpec spec) {
+    public static List<HostPort> of(PodSpec spec) {
         var ports = new ArrayList<HostPort>();
         for (Container container : orEmpty(spec.getInitContainers())) {
             if ("Always".equals(container.getRestartPolicy())) {

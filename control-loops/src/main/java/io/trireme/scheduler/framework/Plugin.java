@@ -94,4 +94,15 @@ public interface Plugin {
         /** The parts of the pod that the plugin reads, as a value with equals and hashCode. */
         Object signature(PodInfo pod);
     }
+
+    /** A plugin that keeps its own index of the cluster. It hears of a change before hints run. */
+    interface Indexing extends Plugin {
+        /** A pod was bound or assumed on a known node. An update is a removal and an addition. */
+        default void podAdded(PodInfo pod, NodeInfo node) {}
+
+        default void podRemoved(PodInfo pod, NodeInfo node) {}
+
+        /** A node changed, or an object of another kind than Pod that some hint names. */
+        default void objectChanged(ClusterEvent<?> event) {}
+    }
 }

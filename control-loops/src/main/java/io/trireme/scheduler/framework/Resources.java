@@ -24,7 +24,7 @@ public record Resources(
         amounts.byName()
                 .forEach(
                         (name, amount) -> {
-                            if (amount > 0 && !NOT_SCALAR.contains(name)) {
+                            if (amount > 0 && isScalar(name)) {
                                 scalars.put(name, amount);
                             }
                         });
@@ -33,6 +33,10 @@ public record Resources(
                 Math.max(0, amounts.amount(Amounts.MEMORY)),
                 Math.max(0, amounts.amount(EPHEMERAL_STORAGE)),
                 scalars.isEmpty() ? Map.of() : scalars);
+    }
+
+    public static boolean isScalar(String name) {
+        return !NOT_SCALAR.contains(name);
     }
 
     public long amount(String name) {

@@ -1,233 +1,273 @@
 package io.trireme.scheduler.queue;
 
+import io.trireme.api.pod.Amounts;
 import io.trireme.client.ObjectKey;
+import io.trireme.scheduler.framework.ClusterEvent;
+import io.trireme.scheduler.framework.Plugin;
+import io.trireme.scheduler.framework.PodInfo;
+import io.trireme.scheduler.framework.SchedulerObserver;
+import io.trireme.scheduler.framework.SchedulerPolicy;
+import io.trireme.scheduler.framework.Status;
+import io.trireme.scheduler.queue.QueuedPod.Place;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
- * Pods that wait for a node. A pod is in one of three places: ready (highest priority first, then
- * first come), backing off until a time, or parked until the cluster changes. It holds each pod
- * once, so it grows no further than the number of unbound pods. Any thread may use it; one takes.
+ * The pending pods of all profiles.
+ *
+ * <p>A popped pod is in flight until it is removed or handed back. A rejected pod waits for a
+ * queueing hint, for five minutes at most, and then for the rest of its backoff. While no pod is
+ * active, that rest is skipped; the backoff after an error never is.
  */
-public final class SchedulingQueue implements AutoCloseable {
-    static final Duration BACKOFF_MIN = Duration.ofSeconds(1);
-    static final Duration BACKOFF_MAX = Duration.ofSeconds(10);
-    static final Duration PARKED_MAX = Duration.ofMinutes(5);
+public final class SchedulingQueue {
+    private static final long PARKED_MAX_NANOS = Duration.ofMinutes(5).toNanos();
+    private static final String ATTEMPT_FAILURE = "ScheduleAttemptFailure";
 
-    private enum Place {
-        READY,
-        BACKING_OFF,
-        PARKED,
-        /** Taken; {@code changed} says whether the cluster changed meanwhile. */
-        TAKEN
-    }
-
-    private static final class Entry {
-        private final ObjectKey key;
-        private final int priority;
-        private final long sequence;
-        private Place place = Place.READY;
-        private int failures;
-        private long until;
-        private boolean changed;
-
-        private Entry(ObjectKey key, int priority, long sequence) {
-            this.key = key;
-            this.priority = priority;
-            this.sequence = sequence;
-        }
-    }
-
-    private static final Comparator<Entry> READY_ORDER =
-            Comparator.comparingInt((Entry entry) -> entry.priority)
-                    .reversed()
-                    .thenComparingLong(entry -> entry.sequence);
-    private static final Comparator<Entry> TIME_ORDER =
-            Comparator.comparingLong((Entry entry) -> entry.until)
-                    .thenComparingLong(entry -> entry.sequence);
-
+    private final SchedulerPolicy policy;
+    private final SchedulerObserver observer;
     private final LongSupplier nanoTime;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
-    private final Map<ObjectKey, Entry> entries = new HashMap<>();
-    private final PriorityQueue<Entry> ready = new PriorityQueue<>(READY_ORDER);
-    private final TreeSet<Entry> waiting = new TreeSet<>(TIME_ORDER);
-    private long nextSequence;
-    private boolean closed;
+    private final Map<ObjectKey, QueuedPod> pods = new LinkedHashMap<>();
+    private final NavigableSet<QueuedPod> active;
+    private final NavigableSet<QueuedPod> backoffByEnd =
+            new TreeSet<>(
+                    Comparator.<QueuedPod>comparingLong(pod -> pod.backoffEndNanos)
+                            .thenComparingLong(pod -> pod.sequence));
 
-    /**
-     * @param nanoTime a monotonic clock in nanoseconds
-     */
-    public SchedulingQueue(LongSupplier nanoTime) {
+    /** The pods in backoff that may be popped early. */
+    private final NavigableSet<QueuedPod> backoffByOrder;
+
+    private final ParkedPods parked;
+    private int gated;
+    private long sequence;
+
+    public SchedulingQueue(
+            Plugin.QueueSort sort,
+            SchedulerPolicy policy,
+            SchedulerObserver observer,
+            LongSupplier nanoTime) {
+        this.policy = policy;
+        this.observer = observer;
         this.nanoTime = nanoTime;
+        Comparator<QueuedPod> order =
+                (one, other) -> {
+                    int sorted = sort.compare(one.pod, other.pod);
+                    return sorted != 0 ? sorted : Long.compare(one.sequence, other.sequence);
+                };
+        active = new TreeSet<>(order);
+        backoffByOrder = new TreeSet<>(order);
+        parked = new ParkedPods(observer);
     }
 
-    /** Adds a pod; one that is here already keeps its place. */
-    public void add(ObjectKey key, int priority) {
-        lock.lock();
-        try {
-            if (closed || entries.containsKey(key)) {
-                return;
+    /** Adds a pod or replaces its state. A change of its spec or labels retries a parked pod. */
+    public void put(PodInfo pod, QueuePlugins profile) {
+        QueuedPod entry = pods.get(pod.key());
+        if (entry == null) {
+            entry = new QueuedPod(pod, profile, nanoTime.getAsLong(), sequence++);
+            pods.put(pod.key(), entry);
+            enqueue(entry, "UnschedulablePodAdd");
+        } else if (entry.place == Place.UNSCHEDULABLE || entry.place == Place.GATED) {
+            boolean changed =
+                    !entry.pod.spec().equals(pod.spec())
+                            || !entry.pod.labels().equals(pod.labels());
+            entry.pod = pod;
+            if (changed) {
+                enqueue(entry, "UnschedulablePodUpdate");
             }
-            var entry = new Entry(key, priority, nextSequence++);
-            entries.put(key, entry);
-            ready.add(entry);
-            changed.signal();
-        } finally {
-            lock.unlock();
+        } else {
+            Place place = entry.place;
+            detach(entry);
+            entry.pod = pod;
+            attach(entry, place);
         }
     }
 
-    /** Drops a pod that is bound or gone. */
-    public void remove(ObjectKey key) {
-        lock.lock();
-        try {
-            Entry entry = entries.remove(key);
-            if (entry != null) {
-                ready.remove(entry);
-                waiting.remove(entry);
-            }
-        } finally {
-            lock.unlock();
-        }
+    public Optional<PodInfo> find(ObjectKey key) {
+        return Optional.ofNullable(pods.get(key)).map(QueuedPod::pod);
     }
 
-    /**
-     * Waits for the next pod. It stays the taker's until it is removed, retried or parked.
-     *
-     * @return empty when the queue is closed
-     */
-    public Optional<ObjectKey> take() throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            while (!closed) {
-                wakeDue();
-                Entry entry = ready.poll();
-                if (entry != null) {
-                    entry.place = Place.TAKEN;
-                    entry.changed = false;
-                    return Optional.of(entry.key);
-                }
-                if (waiting.isEmpty()) {
-                    changed.await();
-                } else {
-                    long _ = changed.awaitNanos(waiting.first().until - nanoTime.getAsLong());
-                }
-            }
+    /** Returns the pod if it was in the queue. */
+    public Optional<PodInfo> remove(ObjectKey key) {
+        QueuedPod entry = pods.remove(key);
+        if (entry != null) {
+            detach(entry);
+        }
+        return Optional.ofNullable(entry).map(QueuedPod::pod);
+    }
+
+    /** Whether {@link #pop} has a pod. */
+    public boolean hasNext() {
+        flushExpired();
+        return !active.isEmpty() || !backoffByOrder.isEmpty();
+    }
+
+    public Optional<QueuedPod> pop() {
+        if (!hasNext()) {
             return Optional.empty();
-        } finally {
-            lock.unlock();
+        }
+        QueuedPod entry = active.isEmpty() ? backoffByOrder.first() : active.first();
+        detach(entry);
+        entry.attempts++;
+        return Optional.of(entry);
+    }
+
+    /** Hands back a pod that these plugins rejected. */
+    public void park(QueuedPod entry, Set<String> rejectedBy) {
+        if (beginBackoff(entry, false)) {
+            entry.rejectedBy = rejectedBy;
+            attach(entry, Place.UNSCHEDULABLE);
+            observer.podQueued(SchedulerObserver.Queue.UNSCHEDULABLE, ATTEMPT_FAILURE);
         }
     }
 
-    /** Gives a taken pod back after a failure that may pass: again after its back-off. */
-    public void retry(ObjectKey key) {
-        giveBack(key, false);
-    }
-
-    /** Gives a taken pod back for which no node was found: again when the cluster changes. */
-    public void park(ObjectKey key) {
-        giveBack(key, true);
-    }
-
-    private void giveBack(ObjectKey key, boolean park) {
-        lock.lock();
-        try {
-            Entry entry = entries.get(key);
-            if (entry == null || entry.place != Place.TAKEN) {
-                return;
-            }
-            entry.failures++;
-            long now = nanoTime.getAsLong();
-            boolean parked = park && !entry.changed;
-            entry.place = parked ? Place.PARKED : Place.BACKING_OFF;
-            entry.until = now + (parked ? PARKED_MAX.toNanos() : backoffNanos(entry.failures));
-            waiting.add(entry);
-            changed.signal();
-        } finally {
-            lock.unlock();
+    /** Hands back a pod whose attempt failed; it is retried after its backoff. */
+    public void retry(QueuedPod entry) {
+        if (beginBackoff(entry, true)) {
+            enqueue(entry, ATTEMPT_FAILURE);
         }
     }
 
-    /** Something changed that could help parked pods: each may be tried after its back-off. */
-    public void clusterChanged() {
-        lock.lock();
-        try {
-            long now = nanoTime.getAsLong();
-            for (Entry entry : entries.values()) {
-                entry.changed = true;
-                if (entry.place == Place.PARKED) {
-                    waiting.remove(entry);
-                    entry.place = Place.BACKING_OFF;
-                    entry.until = now + backoffNanos(entry.failures);
-                    waiting.add(entry);
+    /** Returns false if the pod was removed during its attempt. */
+    private boolean beginBackoff(QueuedPod entry, boolean failed) {
+        if (pods.get(entry.pod.key()) != entry) {
+            return false;
+        }
+        detach(entry);
+        Duration backoff = policy.podInitialBackoff();
+        for (int i = 1; i < entry.attempts && backoff.compareTo(policy.podMaxBackoff()) < 0; i++) {
+            backoff = backoff.multipliedBy(2);
+        }
+        long nanos =
+                TimeUnit.NANOSECONDS.convert(
+                        Collections.min(List.of(backoff, policy.podMaxBackoff())));
+        entry.backoffEndNanos = Amounts.saturatedSum(nanoTime.getAsLong(), nanos);
+        entry.failed = failed;
+        entry.sequence = sequence++;
+        return true;
+    }
+
+    public void onEvent(ClusterEvent<?> event) {
+        for (QueuedPod entry : parked.helpedBy(event)) {
+            enqueue(entry, event.label());
+        }
+    }
+
+    /** Ends the wait and the backoff of a pod that is not in flight. */
+    public void activate(ObjectKey key) {
+        QueuedPod entry = pods.get(key);
+        if (entry != null && entry.place != Place.IN_FLIGHT) {
+            endBackoff(entry, "ForceActivate");
+        }
+    }
+
+    /** Makes every pod active again, except those to keep, and returns them. For a term's end. */
+    public List<PodInfo> reset(Predicate<ObjectKey> keep) {
+        List<QueuedPod> entries =
+                pods.values().stream().filter(entry -> !keep.test(entry.pod.key())).toList();
+        entries.forEach(entry -> endBackoff(entry, "ForceActivate"));
+        return entries.stream().map(QueuedPod::pod).toList();
+    }
+
+    /** The time until a pod's backoff or wait ends, at most five minutes. */
+    public long nanosUntilNextExpiry() {
+        long now = nanoTime.getAsLong();
+        long wait =
+                parked.oldest()
+                        .map(entry -> entry.parkedNanos + PARKED_MAX_NANOS - now)
+                        .orElse(PARKED_MAX_NANOS);
+        if (!backoffByEnd.isEmpty()) {
+            wait = Math.min(wait, Amounts.saturatedSum(backoffByEnd.first().backoffEndNanos, -now));
+        }
+        return Math.max(0, wait);
+    }
+
+    public int size(SchedulerObserver.Queue queue) {
+        return switch (queue) {
+            case ACTIVE -> active.size();
+            case BACKOFF -> backoffByEnd.size();
+            case UNSCHEDULABLE -> parked.size() - gated;
+            case GATED -> gated;
+        };
+    }
+
+    private void flushExpired() {
+        long now = nanoTime.getAsLong();
+        while (!backoffByEnd.isEmpty() && backoffByEnd.first().backoffEndNanos <= now) {
+            enqueue(backoffByEnd.first(), "BackoffComplete");
+        }
+        for (var oldest = parked.oldest();
+                oldest.isPresent() && now - oldest.get().parkedNanos >= PARKED_MAX_NANOS;
+                oldest = parked.oldest()) {
+            enqueue(oldest.get(), "UnschedulableTimeout");
+        }
+    }
+
+    private void endBackoff(QueuedPod entry, String event) {
+        detach(entry);
+        entry.backoffEndNanos = nanoTime.getAsLong();
+        enqueue(entry, event);
+    }
+
+    private void enqueue(QueuedPod entry, String event) {
+        detach(entry);
+        Status admission = entry.profile.preEnqueue(entry.pod);
+        if (!admission.isSuccess()) {
+            entry.rejectedBy = Set.of(admission.plugin());
+            attach(entry, Place.GATED);
+            observer.podQueued(SchedulerObserver.Queue.GATED, event);
+        } else if (entry.backoffEndNanos > nanoTime.getAsLong()) {
+            attach(entry, Place.BACKOFF);
+            observer.podQueued(SchedulerObserver.Queue.BACKOFF, event);
+        } else {
+            attach(entry, Place.ACTIVE);
+            observer.podQueued(SchedulerObserver.Queue.ACTIVE, event);
+        }
+    }
+
+    private void attach(QueuedPod entry, Place place) {
+        entry.place = place;
+        switch (place) {
+            case ACTIVE -> active.add(entry);
+            case BACKOFF -> {
+                backoffByEnd.add(entry);
+                if (!entry.failed) {
+                    backoffByOrder.add(entry);
                 }
             }
-            changed.signal();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** A new leader does not know what was taken before: all pods are ready again. */
-    public void reset() {
-        lock.lock();
-        try {
-            waiting.clear();
-            ready.clear();
-            for (Entry entry : entries.values()) {
-                entry.place = Place.READY;
-                ready.add(entry);
+            case UNSCHEDULABLE, GATED -> {
+                entry.parkedNanos = nanoTime.getAsLong();
+                parked.add(entry);
+                gated += place == Place.GATED ? 1 : 0;
             }
-            changed.signal();
-        } finally {
-            lock.unlock();
+            case IN_FLIGHT -> {}
         }
     }
 
-    public int size() {
-        lock.lock();
-        try {
-            return entries.size();
-        } finally {
-            lock.unlock();
+    /** Takes a pod out of the sorted sets, which must precede any change of its sort keys. */
+    private void detach(QueuedPod entry) {
+        switch (entry.place) {
+            case ACTIVE -> active.remove(entry);
+            case BACKOFF -> {
+                backoffByEnd.remove(entry);
+                backoffByOrder.remove(entry);
+            }
+            case UNSCHEDULABLE, GATED -> {
+                parked.remove(entry);
+                gated -= entry.place == Place.GATED ? 1 : 0;
+            }
+            case IN_FLIGHT -> {}
         }
-    }
-
-    private void wakeDue() {
-        long now = nanoTime.getAsLong();
-        while (!waiting.isEmpty() && waiting.first().until <= now) {
-            Entry entry = waiting.pollFirst();
-            entry.place = Place.READY;
-            ready.add(entry);
-        }
-    }
-
-    private static long backoffNanos(int failures) {
-        long factor = 1L << Math.min(10, Math.max(0, failures - 1));
-        return Math.min(
-                BACKOFF_MAX.toNanos(),
-                TimeUnit.MILLISECONDS.toNanos(BACKOFF_MIN.toMillis() * factor));
-    }
-
-    @Override
-    public void close() {
-        lock.lock();
-        try {
-            closed = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        entry.place = Place.IN_FLIGHT;
     }
 }

@@ -1,0 +1,2 @@
+/** The NodeResourcesBalancedAllocation plugin. */
+package io.trireme.scheduler.plugins.balancedallocation;

@@ -1,0 +1,2 @@
+/** The DefaultBinder plugin. */
+package io.trireme.scheduler.plugins.defaultbinder;

@@ -1,0 +1,2 @@
+/** The ImageLocality plugin. */
+package io.trireme.scheduler.plugins.imagelocality;

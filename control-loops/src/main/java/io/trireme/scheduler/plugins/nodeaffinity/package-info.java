@@ -1,0 +1,2 @@
+/** The NodeAffinity plugin. */
+package io.trireme.scheduler.plugins.nodeaffinity;

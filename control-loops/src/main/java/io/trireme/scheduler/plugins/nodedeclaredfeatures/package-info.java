@@ -1,0 +1,2 @@
+/** The NodeDeclaredFeatures plugin. */
+package io.trireme.scheduler.plugins.nodedeclaredfeatures;

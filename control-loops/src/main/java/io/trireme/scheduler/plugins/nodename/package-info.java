@@ -1,0 +1,2 @@
+/** The NodeName plugin. */
+package io.trireme.scheduler.plugins.nodename;

@@ -1,0 +1,2 @@
+/** The NodePorts plugin. */
+package io.trireme.scheduler.plugins.nodeports;

@@ -1,0 +1,2 @@
+/** The NodeUnschedulable plugin. */
+package io.trireme.scheduler.plugins.nodeunschedulable;

@@ -1,0 +1,2 @@
+/** The PrioritySort plugin. */
+package io.trireme.scheduler.plugins.prioritysort;

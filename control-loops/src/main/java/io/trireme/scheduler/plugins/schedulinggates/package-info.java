@@ -1,0 +1,2 @@
+/** The SchedulingGates plugin. */
+package io.trireme.scheduler.plugins.schedulinggates;

@@ -1,0 +1,2 @@
+/** The TaintToleration plugin. */
+package io.trireme.scheduler.plugins.tainttoleration;
