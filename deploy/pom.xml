@@ -55,6 +55,21 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <!-- For BuildVersion. The file is empty without git or outside a clone. -->
+            <id>commit</id><phase>generate-resources</phase><goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <exec executable="git" failifexecutionfails="false" outputproperty="git.commit" errorproperty="git.error">
+                  <arg value="--git-dir=${project.basedir}/../.git"/>
+                  <arg line="rev-parse --short=12 HEAD"/>
+                </exec>
+                <property name="git.commit" value=""/>
+                <mkdir dir="${project.build.outputDirectory}/io/trireme/deploy"/>
+                <echo file="${project.build.outputDirectory}/io/trireme/deploy/clone-commit.txt" message="${git.commit}"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>rocksdb-for-this-platform</id><phase>package</phase><goals><goal>run</goal></goals>
             <configuration>
               <target>

@@ -46,11 +46,11 @@ import picocli.CommandLine.UnmatchedArgumentException;
         },
         footer = {
             "",
-            "For development, `trireme test` runs everything that CI runs, and",
-            "`trireme build` builds only."
+            "In a checkout, `trireme test` runs everything that CI runs, `trireme build`",
+            "builds only, and `trireme package` writes a tarball and a .deb."
         },
         mixinStandardHelpOptions = true,
-        version = "trireme 0.1.0 (Kubernetes API v1.36)")
+        versionProvider = BuildVersion.class)
 public final class Trireme implements Runnable {
     /** A wrong configuration, as sysexits.h numbers it. */
     private static final int EXIT_CONFIG = 78;

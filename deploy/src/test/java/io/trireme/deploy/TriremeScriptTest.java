@@ -23,7 +23,16 @@ final class TriremeScriptTest {
     @BeforeEach
     void copyScript() throws IOException {
         // Maven runs the tests in the module's folder.
-        Files.copy(Path.of("..", "trireme"), clone.resolve("trireme"));
+        for (String script :
+                List.of(
+                        "trireme",
+                        "build/jdk.sh",
+                        "build/programs.sh",
+                        "build/train",
+                        "deploy/packaging/launch.sh")) {
+            Files.createDirectories(clone.resolve(script).getParent());
+            Files.copy(Path.of("..", script), clone.resolve(script));
+        }
     }
 
     private record Ended(int code, String output) {}

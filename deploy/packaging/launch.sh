@@ -1,0 +1,132 @@
+# shellcheck shell=bash
+# The JVM options and class path of every command. Sourced by ./trireme and by a package's bin/trireme.
+
+# The memory that this process may use, in MiB: the machine's, or the lowest limit of its cgroup and
+# those above it (v2 or v1). Prints nothing where it cannot be read. TRIREME_SYSTEM_ROOT is for tests.
+memory_mib() {
+  local system=${TRIREME_SYSTEM_ROOT:-} bytes='' name value controllers path mount file
+  if [ -r "$system/proc/meminfo" ]; then
+    while read -r name value _; do
+      [ "$name" != MemTotal: ] || bytes=$((value * 1024))
+    done <"$system/proc/meminfo"
+  else
+    bytes=$(sysctl -n hw.memsize 2>/dev/null) || bytes=''
+  fi
+  [[ $bytes =~ ^[0-9]+$ ]] || return 0
+  if [ -r "$system/proc/self/cgroup" ]; then
+    while IFS=: read -r _ controllers path; do
+      case ,$controllers, in
+        ,,) mount=$system/sys/fs/cgroup file=memory.max ;;
+        *,memory,*) mount=$system/sys/fs/cgroup/memory file=memory.limit_in_bytes ;;
+        *) continue ;;
+      esac
+      while true; do
+        if [ -r "$mount$path/$file" ] && read -r value <"$mount$path/$file" &&
+          [[ $value =~ ^[0-9]{1,18}$ ]] && [ "$value" -lt "$bytes" ]; then bytes=$value; fi
+        [[ $path == */* ]] || break
+        path=${path%/*}
+      done
+    done <"$system/proc/self/cgroup"
+  fi
+  echo $((bytes >> 20))
+}
+
+# A server's default heap: a quarter of the memory, which the servers of a local cluster share, and
+# between 1 and 8 GiB. It is never more than half of the memory: RocksDB and Netty are not in it.
+default_server_heap() {
+  local memory heap
+  memory=$(memory_mib)
+  [ -n "$memory" ] || { echo 1g; return 0; }
+  heap=$((memory / 4))
+  [ -z "${TRIREME_LOCAL_CLUSTER:-}" ] || heap=$((heap / 3))
+  [ "$heap" -ge 1024 ] || heap=1024
+  [ "$heap" -le 8192 ] || heap=8192
+  [ "$heap" -le $((memory / 2)) ] || heap=$((memory / 2))
+  echo "${heap}m"
+}
+
+# Memory: the heap grows only as far as it must and is given back when idle; the native parts
+# (RocksDB, Netty, Ratis) have limits of their own in their configuration. A server's collector is G1: the
+# serial one stops all of a large heap for longer than the others wait for a leader.
+# Compiler: C2 inlines little. A write passes through much code once, so what counts is that all of it is
+# compiled soon and small, not that each piece is at its best (decision 0026).
+tuning() {
+  local common=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
+    -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError
+    # TLS libraries put each key into a store in memory, and take it out again. To encrypt it there
+    # protects nothing, and 10,000 rounds for each took a second of a start.
+    -Dkeystore.pkcs12.keyPbeIterationCount=1)
+  case $1 in
+    server) common+=(-Xms64m "-Xmx${TRIREME_HEAP_MAX:-$(default_server_heap)}"
+      -XX:+UseG1GC -XX:+UseTransparentHugePages
+      -XX:MaxMetaspaceSize=192m -XX:ReservedCodeCacheSize=96m -Xss512k
+      -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500) ;;
+    # An agent runs on every node, so resident memory counts most: a small young generation, a heap that
+    # shrinks after a full collection, machine code only for what is hot, one Netty arena of small chunks,
+    # and freed native memory returned.
+    agent) common+=(-Xms16m "-Xmx${TRIREME_HEAP_MAX:-512m}" -Xmn6m -XX:+UseSerialGC
+      -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 -XX:-ShrinkHeapInSteps
+      -XX:TieredStopAtLevel=1 -XX:CICompilerCount=1 -XX:CompileThresholdScaling=8
+      -XX:ReservedCodeCacheSize=32m -Xss512k
+      -XX:TrimNativeHeapInterval=30000 -XX:-UsePerfData -Djdk.virtualThreadScheduler.parallelism=4
+      -Dio.netty.allocator.type=pooled -Dio.netty.allocator.numDirectArenas=1
+      -Dio.netty.allocator.numHeapArenas=0 -Dio.netty.allocator.maxOrder=5
+      -Dio.grpc.netty.useCustomAllocator=false -Dio.netty.jfr.enabled=false) ;;
+    hollow-nodes) common+=(-Xms16m "-Xmx${TRIREME_HEAP_MAX:-512m}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
+    *) common+=(-Xms8m -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
+  esac
+  # Whatever is wanted besides; the last of two that contradict each other counts.
+  local more
+  read -ra more <<<"${TRIREME_JAVA_OPTIONS:-}"
+  printf '%s\n' "${common[@]}" "${more[@]}"
+}
+
+# jvm_options COMMAND AOT_DIRECTORY
+jvm_options() {
+  local aot=$2 common=()
+  if [ -n "${TRIREME_LOG_FILE:-}" ]; then
+    common+=("-Dtrireme.log.file=$TRIREME_LOG_FILE" -Dlogback.configurationFile=logback-file.xml)
+  elif [ "$1" = server ] || [ "$1" = agent ] || [ "$1" = hollow-nodes ] || [ "$1" = balancer ]; then
+    local format=console
+    [ "${TRIREME_LOG_FORMAT:-}" != json ] || format=json
+    common+=("-Dlogback.configurationFile=logback-$format.xml")
+  fi
+  [ -z "${TRIREME_LOG_LEVEL:-}" ] || common+=("-Dtrireme.log.level=$TRIREME_LOG_LEVEL")
+  # The JVM silently ignores a cache that is damaged or was created with another JDK or other jars.
+  local role=command
+  case $1 in server | agent | hollow-nodes | balancer) role=$1 ;; esac
+  if [ -n "${TRIREME_AOT_OUTPUT:-}" ]; then
+    common+=("-XX:AOTCacheOutput=$TRIREME_AOT_OUTPUT/$role.aot")
+  elif [ -f "$aot/$role.aot" ]; then
+    common+=("-XX:AOTCache=$aot/$role.aot" '-Xlog:aot*=off' '-Xlog:cds*=off')
+  fi
+  [ ${#common[@]} = 0 ] || printf '%s\n' "${common[@]}"
+  tuning "$1"
+}
+
+# class_path COMMAND LIB. An AOT cache needs the same order of jars in every locale.
+class_path() {
+  local LC_ALL=C jar path=
+  for jar in "$2"/*.jar; do
+    # The JVM keeps the index of every jar in its heap, so an agent does without the servers' large ones.
+    case $1:${jar##*/} in
+      agent:ratis-* | agent:rocksdbjni-* | agent:bc*-jdk18on-*) ;;
+      *) path+=:$jar ;;
+    esac
+  done
+  echo "${path#:}"
+}
+
+# launch HOME LIB AOT_DIRECTORY JAVA [JVM_OPTION...] -- [ARGUMENT...]
+launch() {
+  local home=$1 lib=$2 aot=$3 java=() options
+  shift 3
+  while [ "$1" != -- ]; do java+=("$1"); shift; done
+  shift
+  local command=${1:-help}
+  # glibc would keep up to eight arenas per core, each with free memory of its own.
+  [ "$command" != agent ] || export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
+  mapfile -t options < <(jvm_options "$command" "$aot")
+  exec "${java[@]}" "-Dtrireme.home=$home" "-Dtrireme.launcher=$home/trireme" "${options[@]}" \
+    -cp "$(class_path "$command" "$lib")" io.trireme.deploy.Trireme "$@"
+}

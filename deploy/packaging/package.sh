@@ -1,0 +1,133 @@
+#!/usr/bin/env bash
+# Packages a built distribution, without Maven: package.sh DIST OUT [tar|deb|tree]
+#   tar    OUT/trireme-VERSION-linux-ARCH.tar.gz
+#   deb    OUT/trireme_VERSION_ARCH.deb; the default is both files
+#   tree   an installation in OUT itself (OUT/bin/trireme), without AOT caches and manual; for tests
+# Prints the path of each result.
+set -euo pipefail
+umask 022
+
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+root=${here%/deploy/packaging}
+# shellcheck source=build/jdk.sh
+. "$root/build/jdk.sh"
+
+# java.desktop has java.beans, which SnakeYAML uses. jdk.jcmd and jdk.jfr are for diagnosis.
+modules=java.base,java.desktop,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml
+modules+=,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns
+modules+=,jdk.net,jdk.security.auth,jdk.unsupported
+size_max=$((150 << 20))
+
+# Links the runtime once for each JDK and list of modules, and prints its directory.
+runtime() {
+  local linked
+  linked=$dist/../runtime-$(cat "$jdk/release" - <<<"$modules" | cksum | cut -d' ' -f1)
+  if [ ! -d "$linked" ]; then
+    "$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --add-modules "$modules" \
+      --no-header-files --no-man-pages --output "$linked.$$" >&2 || fail "jlink failed"
+    # Another run may have finished first.
+    mv -T "$linked.$$" "$linked" 2>/dev/null || rm -rf "$linked.$$"
+  fi
+  echo "$linked"
+}
+
+lay_out() {
+  local tree=$1 jar linked
+  mkdir -p "$tree"/{bin,lib,share/{systemd,examples}}
+  install -m 755 "$here/trireme" "$tree/bin/"
+  ln -s bin/trireme "$tree/trireme"
+  install -m 644 "$here/launch.sh" "$tree/lib/"
+  for jar in "$dist"/lib/*.jar; do
+    case ${jar##*/} in *-osx-*.jar | *-windows-*.jar) ;; *) install -m 644 "$jar" "$tree/lib/" ;; esac
+  done
+  linked=$(runtime)
+  cp -a "$linked" "$tree/runtime"
+  install -m 644 "$root/LICENSE" "$root/README.md" "$tree/"
+  install -m 644 "$root"/deploy/three-nodes/*.{service,timer} "$tree/share/systemd/"
+  install -m 644 "$root"/deploy/{three-nodes,examples}/*.yaml "$tree/share/examples/"
+}
+
+add_manual() {
+  local tree=$1
+  mkdir "$tree/docs"
+  cp -r "$root"/docs/*.md "$root/docs/decisions" "$tree/docs/"
+  "$tree/runtime/bin/java" -XX:TieredStopAtLevel=1 -cp "$tree/lib/*" io.trireme.deploy.PackageFiles "$tree/share"
+}
+
+# A cache is valid in any directory, as long as the jars keep their names, sizes and modification times.
+add_caches() {
+  local tree=$1
+  "$tree/runtime/bin/java" -Xshare:dump -XX:+UseCompactObjectHeaders >/dev/null
+  "$root/build/train" "$tree/bin/trireme" "$tree/lib/aot" "$out/package-caches.log"
+  # Only local clusters run these two, and they would take the tarball past its size limit.
+  rm -f "$tree"/lib/aot/{balancer,hollow-nodes}.aot
+}
+
+write_tar() {
+  local file=$out/$name.tar.gz
+  tar -C "$work" --owner=0 --group=0 --numeric-owner --sort=name -czf "$work/tar" "$name"
+  [ "$(stat -c %s "$work/tar")" -le $size_max ] || fail "the tarball exceeds $((size_max >> 20)) MiB"
+  mv "$work/tar" "$file"
+  echo "$file"
+}
+
+write_deb() {
+  local deb=$work/deb share=$work/$name/share release file
+  # The time orders two builds of one version.
+  release=$version+$(date -u +%Y%m%d%H%M%S).$commit
+  file=$out/trireme_${version}_$architecture.deb
+  mkdir -p "$deb"/{DEBIAN,opt,usr/bin,usr/share/man/man1}
+  cp -al "$work/$name" "$deb/opt/trireme"
+  ln -s /opt/trireme/bin/trireme "$deb/usr/bin/trireme"
+  install -D -m 644 -t "$deb/lib/systemd/system" "$share"/systemd/trireme-{server,agent}.service
+  install -D -m 644 "$share/completion/trireme.bash" "$deb/usr/share/bash-completion/completions/trireme"
+  install -D -m 644 "$share/completion/_trireme" "$deb/usr/share/zsh/vendor-completions/_trireme"
+  install -D -m 644 "$root/LICENSE" "$deb/usr/share/doc/trireme/copyright"
+  gzip -9n <"$share/man/man1/trireme.1" >"$deb/usr/share/man/man1/trireme.1.gz"
+  install -m 755 "$here"/debian/{preinst,postinst,prerm,postrm} "$deb/DEBIAN/"
+  sed -e "s/@VERSION@/$release/" -e "s/@ARCHITECTURE@/$architecture/" \
+    -e "s/@SIZE@/$(du -sk "$deb" | cut -f1)/" "$here/debian/control" >"$deb/DEBIAN/control"
+  (cd "$deb" && find opt usr lib -type f -exec md5sum {} + >DEBIAN/md5sums)
+  # With SOURCE_DATE_EPOCH, dpkg-deb would change the jars' modification times.
+  env -u SOURCE_DATE_EPOCH dpkg-deb --root-owner-group -Zgzip -z6 --build "$deb" "$work/deb.new" >/dev/null
+  mv "$work/deb.new" "$file"
+  echo "$file"
+}
+
+case $#:${3:-} in 2: | 3:tar | 3:deb | 3:tree) ;; *)
+  echo "usage: package.sh DIST OUT [tar|deb|tree], or: ./trireme package [tar|deb]" >&2
+  exit 2 ;;
+esac
+format=${3:-}
+[ -d "$1/lib" ] || fail "$1 has no distribution; run: ./trireme build"
+case $(uname -sm) in
+  "Linux x86_64") architecture=amd64 ;;
+  "Linux aarch64") architecture=arm64 ;;
+  *) fail "packages are built on Linux for amd64 or arm64, not on $(uname -sm)" ;;
+esac
+require_jdk
+mkdir -p "$2"
+dist=$(cd "$1" && pwd) out=$(cd "$2" && pwd)
+
+if [ "$format" = tree ]; then
+  [ -z "$(ls -A "$out")" ] || fail "$out is not empty"
+  lay_out "$out"
+  echo "$out"
+  exit 0
+fi
+
+if [ "$format" != tar ] && ! command -v dpkg-deb >/dev/null; then
+  fail "dpkg-deb is missing; install dpkg, or build only the tarball: ./trireme package tar"
+fi
+work=$(mktemp -d "$out/package.XXXXXX")
+trap 'rm -rf "$work"' EXIT
+lay_out "$work/tree"
+described=$("$work/tree/bin/trireme" --version)
+{ read -r _ version _ && read -r _ commit; } <<<"$described"
+name=trireme-$version-linux-$architecture
+mv "$work/tree" "$work/$name"
+add_manual "$work/$name"
+add_caches "$work/$name"
+chmod -R u+w,go=rX "$work/$name"
+[ "$format" = deb ] || write_tar
+[ "$format" = tar ] || write_deb

@@ -1,0 +1,40 @@
+package io.trireme.deploy.manual;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The commands and options that help shows. */
+final class Commands {
+    private Commands() {}
+
+    /** A command, followed by all commands below it. */
+    static Stream<CommandSpec> tree(CommandSpec command) {
+        return Stream.concat(
+                Stream.of(command), children(command).stream().flatMap(Commands::tree));
+    }
+
+    static List<CommandSpec> children(CommandSpec command) {
+        return command.subcommands().values().stream()
+                .map(CommandLine::getCommandSpec)
+                .filter(child -> !child.usageMessage().hidden())
+                .distinct()
+                .toList();
+    }
+
+    static List<OptionSpec> options(CommandSpec command) {
+        return command.options().stream().filter(option -> !option.hidden()).toList();
+    }
+
+    /** The lines of a description as one line. */
+    static String text(String[] description) {
+        return String.join(" ", description)
+                .replace("%n", " ")
+                .replace("%%", "%")
+                .replaceAll("\\s+", " ")
+                .strip();
+    }
+}
