@@ -14,7 +14,8 @@ final class ClusterOptions {
             names = "--dir",
             scope = ScopeType.INHERIT,
             paramLabel = "DIR",
-            description = "the cluster's directory (default: .trireme beside the trireme script)")
+            description =
+                    "the cluster's directory (default: .trireme in the checkout, or ~/.trireme with a package)")
     private Path folder;
 
     @Option(
@@ -23,17 +24,24 @@ final class ClusterOptions {
             paramLabel = "FILE",
             description =
                     "where `up` writes the administrator's kubeconfig (default: the"
-                            + " previous location; trireme.kubeconfig beside the trireme script,"
-                            + " or in DIR with --dir)")
+                            + " previous location; trireme.kubeconfig in the checkout,"
+                            + " or in DIR with --dir or a package)")
     private Path kubeconfig;
 
     LocalCluster.Place place() {
         Path home = Path.of(System.getProperty("trireme.home", ".")).toAbsolutePath().normalize();
-        Path cluster = absolute(folder == null ? home.resolve(".trireme") : folder);
+        // A package's launcher names a directory, because its installation may be read-only.
+        var named =
+                Optional.ofNullable(folder)
+                        .or(
+                                () ->
+                                        Optional.ofNullable(System.getProperty("trireme.dir"))
+                                                .map(Path::of));
+        Path cluster = absolute(named.orElse(home.resolve(".trireme")));
         return new LocalCluster.Place(
                 cluster,
                 Optional.ofNullable(kubeconfig).map(ClusterOptions::absolute),
-                (folder == null ? home : cluster).resolve("trireme.kubeconfig"),
+                (named.isEmpty() ? home : cluster).resolve("trireme.kubeconfig"),
                 Path.of(
                         System.getProperty(
                                 "trireme.launcher", home.resolve("trireme").toString())));
