@@ -13,6 +13,7 @@
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>raft-store</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>control-loops</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>deploy</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>node</artifactId></dependency>
     <!-- Its fixture: a cluster of processes that can be killed, and clients that note what they saw. -->
