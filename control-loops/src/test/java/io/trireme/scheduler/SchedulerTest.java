@@ -6,6 +6,8 @@ import static io.trireme.controllers.volume.TestVolumes.volume;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -17,10 +19,12 @@ import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
+import io.trireme.client.informer.SharedInformers;
 import io.trireme.client.testing.FakeApiServer;
 import io.trireme.election.ElectionConfig;
 import io.trireme.election.Rivals;
@@ -73,6 +77,90 @@ class SchedulerTest {
             assertEquals(1, targets("doubtful").size(), "tried on one node only");
             assertEquals(1, bound());
             assertEquals(1, refused());
+        }
+    }
+
+    @Test
+    void newLeaderWaitsUntilItsInformerShowsEarlierBindings() throws InterruptedException {
+        server.add(node("node-1"));
+        server.add(pod("waiting"));
+        var lagging = new LaggingPodWatch(server);
+        var client = new ApiClient(lagging);
+        var random = new Random(1);
+        try (var informers = new SharedInformers(client, random, new MetricRegistry())) {
+            informers.informer(Pod.class);
+            informers.start();
+            assertTrue(informers.awaitSynced(Duration.ofMinutes(1)));
+            lagging.gate.acquire();
+            server.add(
+                    new PodBuilder(pod("earlier"))
+                            .editSpec()
+                            .withNodeName("node-1")
+                            .endSpec()
+                            .build());
+
+            try (var _ =
+                    Scheduler.open(
+                            config(),
+                            client,
+                            informers,
+                            InstantSource.system(),
+                            random,
+                            new MetricRegistry())) {
+                await().atMost(Duration.ofMinutes(1))
+                        .until(
+                                () ->
+                                        server.calls().stream()
+                                                .anyMatch(
+                                                        call ->
+                                                                call.pathAndQuery()
+                                                                        .contains(
+                                                                                "/pods?limit=2000")));
+                lagging.gate.release();
+
+                await().atMost(Duration.ofMinutes(1)).until(() -> refused() == 1);
+                assertEquals(0, bindings("waiting"));
+            }
+        }
+    }
+
+    @Test
+    void replicasOfAServiceAreSpreadByDefault() {
+        for (String name : List.of("node-1", "node-2")) {
+            server.add(
+                    new NodeBuilder(node(name))
+                            .editMetadata()
+                            .addToLabels("kubernetes.io/hostname", name)
+                            .endMetadata()
+                            .editStatus()
+                            .addToAllocatable("pods", new Quantity("9"))
+                            .addToAllocatable(
+                                    "cpu", new Quantity(name.equals("node-1") ? "64" : "1"))
+                            .endStatus()
+                            .build());
+        }
+        server.add(
+                new ServiceBuilder()
+                        .withNewMetadata()
+                        .withNamespace("default")
+                        .withName("web")
+                        .endMetadata()
+                        .withNewSpec()
+                        .addToSelector("app", "web")
+                        .endSpec()
+                        .build());
+        for (String name : List.of("web-1", "web-2")) {
+            server.add(
+                    new PodBuilder(pod(name))
+                            .editMetadata()
+                            .addToLabels("app", "web")
+                            .endMetadata()
+                            .build());
+        }
+        try (var _ = openScheduler()) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> bound() == 2);
+
+            assertNotEquals(targets("web-1"), targets("web-2"));
         }
     }
 
@@ -159,17 +247,21 @@ class SchedulerTest {
                 .count();
     }
 
+    private static SchedulerConfig config() {
+        return SchedulerConfig.of(
+                new ElectionConfig(
+                        "kube-system",
+                        SchedulerConfig.LEASE,
+                        "s1",
+                        Duration.ofSeconds(15),
+                        Duration.ofSeconds(10),
+                        Duration.ofSeconds(2),
+                        Rivals.UNKNOWN));
+    }
+
     private Scheduler openScheduler() {
         return Scheduler.open(
-                SchedulerConfig.of(
-                        new ElectionConfig(
-                                "kube-system",
-                                SchedulerConfig.LEASE,
-                                "s1",
-                                Duration.ofSeconds(15),
-                                Duration.ofSeconds(10),
-                                Duration.ofSeconds(2),
-                                Rivals.UNKNOWN)),
+                config(),
                 new ApiClient(server),
                 InstantSource.system(),
                 new Random(1),

@@ -20,7 +20,7 @@ final class Nominations implements Nominator {
     private final Consumer<PodInfo> cleared;
 
     /**
-     * @param released hears of a pod that has stopped reserving a node
+     * @param released hears of a pod that has stopped reserving a node, or has lost its labels
      * @param cleared hears of a nomination that a plugin cleared
      */
     Nominations(Consumer<PodInfo> released, Consumer<PodInfo> cleared) {
@@ -31,6 +31,7 @@ final class Nominations implements Nominator {
     /** The empty node name removes the nomination. */
     void set(PodInfo pod, String nodeName) {
         String before = nodeByPod.remove(pod.key());
+        PodInfo earlier = before == null ? pod : podsByNode.get(before).get(pod.key());
         if (before != null) {
             podsByNode.computeIfPresent(
                     before,
@@ -43,13 +44,19 @@ final class Nominations implements Nominator {
             nodeByPod.put(pod.key(), nodeName);
             podsByNode.computeIfAbsent(nodeName, _ -> new LinkedHashMap<>()).put(pod.key(), pod);
         }
-        if (before != null && !before.equals(nodeName)) {
-            released.accept(pod);
+        if (before != null
+                && (!before.equals(nodeName) || !earlier.labels().equals(pod.labels()))) {
+            released.accept(earlier);
         }
     }
 
     boolean hasAny(NodeInfo node) {
         return !podsByNode.isEmpty() && podsByNode.containsKey(node.name());
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return nodeByPod.isEmpty();
     }
 
     @Override

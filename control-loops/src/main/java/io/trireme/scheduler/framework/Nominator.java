@@ -7,6 +7,8 @@ import java.util.Optional;
 
 /** The pending pods that have a node reserved by preemption. For the scheduling thread only. */
 public interface Nominator {
+    boolean isEmpty();
+
     List<PodInfo> nominatedPods(String nodeName);
 
     Optional<String> nominatedNode(ObjectKey pod);

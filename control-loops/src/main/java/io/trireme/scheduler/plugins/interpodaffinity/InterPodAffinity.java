@@ -14,6 +14,7 @@ import io.trireme.scheduler.framework.CycleState;
 import io.trireme.scheduler.framework.Fields;
 import io.trireme.scheduler.framework.Handle;
 import io.trireme.scheduler.framework.NodeInfo;
+import io.trireme.scheduler.framework.Nominator;
 import io.trireme.scheduler.framework.Plugin;
 import io.trireme.scheduler.framework.PluginArguments;
 import io.trireme.scheduler.framework.PodInfo;
@@ -39,19 +40,24 @@ public final class InterPodAffinity
     private final long hardPodAffinityWeight;
     private final boolean ignorePreferredTermsOfExistingPods;
     private final AffinityIndex index;
+    private final Nominator nominator;
 
     public InterPodAffinity(PluginArguments arguments, Handle handle) {
         hardPodAffinityWeight = arguments.integer("hardPodAffinityWeight", 1, 0, 100);
         ignorePreferredTermsOfExistingPods =
                 arguments.bool("ignorePreferredTermsOfExistingPods", false);
         index = new AffinityIndex(handle.snapshot());
+        nominator = handle.nominator();
     }
 
     @Override
     public PreFilterResult preFilter(CycleState state, PodInfo pod) {
         var required = new RequiredTerms(index, pod);
         state.write(REQUIRED, required);
-        return required.isEmpty() ? PreFilterResult.SKIP : PreFilterResult.SUCCESS;
+        // A nominated pod may have anti-affinity to this one.
+        return required.isEmpty() && nominator.isEmpty()
+                ? PreFilterResult.SKIP
+                : PreFilterResult.SUCCESS;
     }
 
     @Override
