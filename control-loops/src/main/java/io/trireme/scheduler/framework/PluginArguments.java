@@ -110,7 +110,8 @@ public final class PluginArguments {
         return new IllegalArgumentException(path + "." + name + ": " + problem);
     }
 
-    void rejectUnknownFields() {
+    /** Rejects any field that was not read, here or in a nested object. */
+    public void rejectUnknownFields() {
         for (String name : tree.propertyNames()) {
             if (!known.contains(name)) {
                 throw new IllegalArgumentException(path + ": unknown field \"" + name + '"');
