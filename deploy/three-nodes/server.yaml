@@ -162,3 +162,10 @@ etcd-bind: 127.0.0.1:2379
 # horizontal-pod-autoscaler-tolerance: 0.1
 # horizontal-pod-autoscaler-cpu-initialization-period: 5m
 # horizontal-pod-autoscaler-initial-readiness-delay: 30s
+
+# A KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1) with profiles, plugins and extenders.
+# See docs/scheduler.md.
+# scheduler-config: /etc/trireme/scheduler.yaml
+
+# Run no built-in scheduler, so that a kube-scheduler of your own takes its place.
+# disable-scheduler: false

@@ -27,6 +27,8 @@ import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.RequestSigner;
 import io.trireme.deploy.roles.Roles;
 import io.trireme.deploy.roles.Succession;
+import io.trireme.deploy.scheduling.BuiltInScheduler;
+import io.trireme.deploy.scheduling.ExplainRoute;
 import io.trireme.deploy.status.ElectedLeases;
 import io.trireme.deploy.status.EtcdCallMetrics;
 import io.trireme.deploy.status.EtcdMetrics;
@@ -87,6 +89,7 @@ public final class ControlPlane implements AutoCloseable {
         var issuer = TokenSigning.of(config);
         var registryConfig = registryConfig(config).withTokens(issuer);
         var controllerConfig = controllerConfig(config, issuer, clock);
+        var scheduler = BuiltInScheduler.of(config.scheduler());
         var metrics = new SummingRegistry();
         var certificates = parts.add(CertificateExpiry.watch(config, clock));
         var definitions = BuiltInKinds.definitions();
@@ -95,6 +98,7 @@ public final class ControlPlane implements AutoCloseable {
         var store = parts.add(RatisStore.open(StoreSettings.of(config), metrics));
         fault = store.fault();
         var sources = new ArrayList<MetricSource>(List.of(new EtcdMetrics(store), certificates));
+        scheduler.metrics().ifPresent(sources::add);
         config.etcd()
                 .map(door -> parts.add(EtcdServer.open(etcdConfig(config, door), store)))
                 .ifPresent(door -> sources.add(new EtcdCallMetrics(door.metrics())));
@@ -115,6 +119,12 @@ public final class ControlPlane implements AutoCloseable {
                         .thenAccept(cause -> roleStopped("the watch cache stopped", cause));
         List<Readiness> ready = List.of(new StoreReadiness(store), resources.readiness());
         BooleanSupplier leadsLog = () -> store.status().role() == StoreStatus.Role.LEADER;
+        var ownRoutes =
+                new ExplainRoute(
+                        scheduler,
+                        resources.reader(),
+                        resources.authorizer(),
+                        new StatusRoutes(config.name(), store, resources.reader(), ready, clock));
         var api =
                 parts.add(
                         ApiServer.open(
@@ -130,15 +140,7 @@ public final class ControlPlane implements AutoCloseable {
                                         List.of(StoreReadiness.liveness(store)),
                                         ready,
                                         leadsLog,
-                                        new TreeMap<>(
-                                                Map.of(
-                                                        "trireme",
-                                                        new StatusRoutes(
-                                                                config.name(),
-                                                                store,
-                                                                resources.reader(),
-                                                                ready,
-                                                                clock))),
+                                        new TreeMap<>(Map.of("trireme", ownRoutes)),
                                         metrics,
                                         sources,
                                         clock,
@@ -154,7 +156,7 @@ public final class ControlPlane implements AutoCloseable {
                 new Succession(
                         config.name(),
                         () -> leadsLog.getAsBoolean() && store.members().all().size() > 1,
-                        () -> leases.byRole().values()));
+                        () -> leases.ofComponents(config.scheduler().enabled())));
         parts.add(
                 LateStart.when(
                         StartupReadiness.logged(api::failingChecks),
@@ -169,6 +171,7 @@ public final class ControlPlane implements AutoCloseable {
                                                         controllerConfig,
                                                         store.members(),
                                                         user -> client(api, user)),
+                                                scheduler,
                                                 clock,
                                                 random,
                                                 metrics)),

@@ -3,6 +3,7 @@ package io.trireme.deploy;
 import io.trireme.deploy.command.AgentCommand;
 import io.trireme.deploy.command.BalancerCommand;
 import io.trireme.deploy.command.DownCommand;
+import io.trireme.deploy.command.ExplainCommand;
 import io.trireme.deploy.command.HollowNodesCommand;
 import io.trireme.deploy.command.ImageCommand;
 import io.trireme.deploy.command.LogsCommand;
@@ -31,6 +32,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         subcommands = {
             UpCommand.class,
             StatusCommand.class,
+            ExplainCommand.class,
             DownCommand.class,
             LogsCommand.class,
             ImageCommand.class,

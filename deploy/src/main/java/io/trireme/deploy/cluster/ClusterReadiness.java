@@ -1,5 +1,7 @@
 package io.trireme.deploy.cluster;
 
+import static org.awaitility.Awaitility.await;
+
 import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.deploy.status.ServerStatus;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
@@ -125,13 +127,21 @@ public final class ClusterReadiness {
         for (String leader : LEADERS) {
             Optional<String> holder =
                     Optional.ofNullable(status.leaders().get(leader)).flatMap(LeaseStatus::leader);
-            if (holder.isEmpty()) {
+            if (holder.isEmpty() && leader.equals("scheduler") && !hasBuiltInScheduler()) {
+                tell(leader, "disabled", progress);
+            } else if (holder.isEmpty()) {
                 missing = missing.isEmpty() ? "no leader of " + leader : missing;
             } else {
                 tell(leader, "led by " + holder.get(), progress);
             }
         }
         return missing;
+    }
+
+    private boolean hasBuiltInScheduler() {
+        return cluster.configuration(cluster.layout().servers().getFirst().name())
+                .scheduler()
+                .enabled();
     }
 
     private String missingOfNodes(HttpClient http, BiConsumer<String, String> progress)

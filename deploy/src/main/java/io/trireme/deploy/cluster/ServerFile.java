@@ -1,14 +1,23 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.api.codec.YamlTrees;
+import io.trireme.api.status.ApiStatusException;
 import io.trireme.deploy.cluster.ClusterLayout.Member;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The configuration of a server of a local cluster, {@code server.yaml}. */
 final class ServerFile {
+    private static final String ADDITIONS = "settings.yaml";
+
     private static final String HOLLOW_NETWORK =
             """
             # Addresses where nobody answers, as those of hollow pods: RFC 5737.
@@ -34,12 +43,12 @@ final class ServerFile {
 
     private ServerFile() {}
 
-    static String text(LocalCluster cluster, Member server) {
+    static String text(LocalCluster cluster, Member server) throws IOException {
         ClusterLayout layout = cluster.layout();
         Path folder = cluster.folder();
         return """
-               # Every `trireme up` overwrites this file. To change a key, stop the server and run
-               # `trireme server --config FILE --key=value`. Keys: deploy/three-nodes/server.yaml.
+               # Every `trireme up` overwrites this file. To add keys, put them in ../settings.yaml.
+               # Keys: deploy/three-nodes/server.yaml.
                name: %s
                cluster-id: %s
                data-dir: %s
@@ -60,7 +69,29 @@ final class ServerFile {
                                 cluster.apiBind(server),
                                 server.etcd().orElseThrow(),
                                 addresses(layout, member -> member.etcd().orElseThrow()))
-                + (layout.hasRealNodes() ? REAL_NETWORK : HOLLOW_NETWORK);
+                + (layout.hasRealNodes() ? REAL_NETWORK : HOLLOW_NETWORK)
+                + additions(folder);
+    }
+
+    /** The user's own keys for every server, in UTF-8 or with a byte order mark. */
+    private static String additions(Path directory) throws IOException {
+        Path file = directory.resolve(ADDITIONS);
+        if (!Files.exists(file)) {
+            return "";
+        }
+        JsonNode keys;
+        try {
+            keys = YamlTrees.parseFile(Files.readAllBytes(file)).value();
+        } catch (ApiStatusException e) {
+            throw new ConfigException(file + ": " + e.getMessage(), e);
+        }
+        if (!keys.isObject() && !keys.isNull()) {
+            throw new ConfigException(file + " must hold keys with values");
+        }
+        // A value in JSON is YAML too.
+        return keys.propertyStream()
+                .map(key -> key.getKey() + ": " + key.getValue() + "\n")
+                .collect(Collectors.joining("", "# From " + ADDITIONS + ":\n", ""));
     }
 
     private static String addresses(ClusterLayout layout, Function<Member, HostPort> address) {

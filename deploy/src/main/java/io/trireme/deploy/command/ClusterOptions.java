@@ -29,10 +29,14 @@ final class ClusterOptions {
     private Path kubeconfig;
 
     LocalCluster.Place place() {
+        return place(Optional.ofNullable(folder), Optional.ofNullable(kubeconfig));
+    }
+
+    static LocalCluster.Place place(Optional<Path> folder, Optional<Path> kubeconfig) {
         Path home = Path.of(System.getProperty("trireme.home", ".")).toAbsolutePath().normalize();
         // A package's launcher names a directory, because its installation may be read-only.
         var named =
-                Optional.ofNullable(folder)
+                folder
                         .or(
                                 () ->
                                         Optional.ofNullable(System.getProperty("trireme.dir"))
@@ -40,7 +44,7 @@ final class ClusterOptions {
         Path cluster = absolute(named.orElse(home.resolve(".trireme")));
         return new LocalCluster.Place(
                 cluster,
-                Optional.ofNullable(kubeconfig).map(ClusterOptions::absolute),
+                kubeconfig.map(ClusterOptions::absolute),
                 (named.isEmpty() ? home : cluster).resolve("trireme.kubeconfig"),
                 Path.of(
                         System.getProperty(

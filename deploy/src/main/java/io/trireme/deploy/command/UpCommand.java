@@ -35,7 +35,8 @@ import javax.net.ssl.SSLContext;
         description = {
             "Starts a cluster on this machine, or restarts its stopped processes.",
             "It has servers, a balancer in front of them, and hollow nodes, which run no containers,",
-            "or with --runtime containerd real nodes."
+            "or with --runtime containerd real nodes.",
+            "Keys in DIR/settings.yaml are added to the configuration of every server."
         },
         mixinStandardHelpOptions = true)
 public final class UpCommand implements Callable<Integer> {

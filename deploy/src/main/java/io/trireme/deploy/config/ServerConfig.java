@@ -38,6 +38,7 @@ import java.util.SortedMap;
  * @param etcd the store's door for etcd's clients; closed if empty
  * @param tokens what service account tokens say
  * @param controllers which controllers run, and their times
+ * @param scheduler whether the built-in scheduler runs, and its policy
  */
 public record ServerConfig(
         String name,
@@ -59,7 +60,8 @@ public record ServerConfig(
         boolean allowPrivileged,
         Set<FeatureGate> features,
         LeaseTimes leases,
-        ControllerSettings controllers) {
+        ControllerSettings controllers,
+        SchedulerSettings scheduler) {
 
     /** What {@code deploy/three-nodes/server.yaml} comes with. */
     private static final String CLUSTER_ID_PLACEHOLDER = "00000000-0000-0000-0000-000000000000";
@@ -112,6 +114,52 @@ public record ServerConfig(
         }
         etcd.ifPresent(door -> door.requireKnown(members.keySet()));
         requireServiceRanges(serviceCidr);
+    }
+
+    /** With the built-in scheduler and its default profile. */
+    public ServerConfig(
+            String name,
+            String clusterId,
+            Path dataDir,
+            Path pkiDir,
+            SortedMap<String, HostPort> members,
+            boolean join,
+            HostPort apiBind,
+            HostPort apiAdvertise,
+            int apiConnectionsMax,
+            SpaceSettings space,
+            OutgoingSettings outgoing,
+            Optional<EtcdDoor> etcd,
+            Optional<Path> tokenFile,
+            TokenSettings tokens,
+            String serviceCidr,
+            NetworkConfig network,
+            boolean allowPrivileged,
+            Set<FeatureGate> features,
+            LeaseTimes leases,
+            ControllerSettings controllers) {
+        this(
+                name,
+                clusterId,
+                dataDir,
+                pkiDir,
+                members,
+                join,
+                apiBind,
+                apiAdvertise,
+                apiConnectionsMax,
+                space,
+                outgoing,
+                etcd,
+                tokenFile,
+                tokens,
+                serviceCidr,
+                network,
+                allowPrivileged,
+                features,
+                leases,
+                controllers,
+                SchedulerSettings.DEFAULT);
     }
 
     private static void requireServiceRanges(String text) {
@@ -188,9 +236,15 @@ public record ServerConfig(
                                         "lease-renew-deadline", ElectionConfig.RENEW_DEADLINE),
                                 settings.duration(
                                         "lease-retry-period", ElectionConfig.RETRY_PERIOD)),
-                        ControllerSettings.load(settings));
+                        ControllerSettings.load(settings),
+                        SchedulerSettings.load(settings));
         settings.refuseUnknown();
         return config;
+    }
+
+    /** The address at which a command on this machine reaches the API server. */
+    public HostPort ownApi() {
+        return apiBind.isEverywhere() ? new HostPort(raftBind().host(), apiBind.port()) : apiBind;
     }
 
     public HostPort raftBind() {

@@ -7,6 +7,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.controllers.ControllerManager;
 import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.scheduling.BuiltInScheduler;
 import io.trireme.election.ElectionConfig;
 import io.trireme.scheduler.Scheduler;
 import io.trireme.scheduler.SchedulerConfig;
@@ -14,6 +15,7 @@ import io.trireme.store.Members;
 
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -28,10 +30,11 @@ public final class Roles implements AutoCloseable {
     private static final RolePreference SCHEDULER = new RolePreference(1, COUNT);
 
     private final ControllerManager controllers;
-    private final Scheduler scheduler;
+    private final Optional<Scheduler> scheduler;
     private final LeaderRebalancer spread;
 
-    private Roles(ControllerManager controllers, Scheduler scheduler, LeaderRebalancer spread) {
+    private Roles(
+            ControllerManager controllers, Optional<Scheduler> scheduler, LeaderRebalancer spread) {
         this.controllers = controllers;
         this.scheduler = scheduler;
         this.spread = spread;
@@ -62,12 +65,16 @@ public final class Roles implements AutoCloseable {
     }
 
     /**
-     * Starts both, once there is something to read.
+     * Starts the controller manager, and the scheduler unless it is disabled.
      *
      * @param random must not repeat from one start of the process to the next
      */
     public static Roles open(
-            Parts parts, InstantSource clock, RandomGenerator random, MetricRegistry metrics) {
+            Parts parts,
+            BuiltInScheduler builtIn,
+            InstantSource clock,
+            RandomGenerator random,
+            MetricRegistry metrics) {
         var controllers =
                 ControllerManager.open(
                         parts.controllers()
@@ -80,8 +87,8 @@ public final class Roles implements AutoCloseable {
                         metrics);
         try {
             var scheduler =
-                    Scheduler.open(
-                            SchedulerConfig.of(parts.election(SCHEDULER, SchedulerConfig.LEASE)),
+                    builtIn.open(
+                            parts.election(SCHEDULER, SchedulerConfig.LEASE),
                             parts.clients().apply(User.SCHEDULER_NAME),
                             controllers.informers(),
                             clock,
@@ -89,7 +96,9 @@ public final class Roles implements AutoCloseable {
                             metrics);
             var spread =
                     new LeaderRebalancer(
-                            byPreference(parts, controllers, scheduler),
+                            scheduler
+                                    .map(one -> byPreference(parts, controllers, one))
+                                    .orElse(List.of()),
                             () -> parts.members().all().size() < 2);
             spread.start();
             return new Roles(controllers, scheduler, spread);
@@ -140,7 +149,7 @@ public final class Roles implements AutoCloseable {
         spread.close();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             threads.execute(controllers::close);
-            threads.execute(scheduler::close);
+            scheduler.ifPresent(one -> threads.execute(one::close));
         }
     }
 }

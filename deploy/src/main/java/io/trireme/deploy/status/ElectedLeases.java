@@ -10,6 +10,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -69,6 +70,15 @@ public final class ElectedLeases {
                             .filter(last -> last.plus(duration).isBefore(now))
                             .isPresent();
         }
+    }
+
+    /** The Leases that servers compete for: an external scheduler's is not among them. */
+    public Collection<Elected> ofComponents(boolean builtInScheduler) {
+        var leases = byRole();
+        if (!builtInScheduler) {
+            leases.remove("scheduler");
+        }
+        return leases.values();
     }
 
     /** By role; without those that nobody has led yet. */

@@ -46,10 +46,7 @@ interface ServerDiscovery {
      * the port that is the same on all servers.
      */
     static ServerDiscovery of(ServerConfig config, StatusClient client) {
-        HostPort own =
-                config.apiBind().isEverywhere()
-                        ? new HostPort(config.raftBind().host(), config.apiBind().port())
-                        : config.apiBind();
+        HostPort own = config.ownApi();
         return () -> {
             var apis = new TreeMap<String, HostPort>();
             members(config, own, client)

@@ -105,7 +105,8 @@ public final class StatusTable {
         return notes;
     }
 
-    private static String table(List<List<String>> rows) {
+    /** Rows with their columns padded to equal width. */
+    public static String table(List<List<String>> rows) {
         int columns = rows.getFirst().size();
         int[] widths = new int[columns];
         for (List<String> row : rows) {

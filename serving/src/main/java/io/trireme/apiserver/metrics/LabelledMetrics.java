@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The labelled metrics of one server. */
-public final class LabelledMetrics {
+public final class LabelledMetrics implements MetricSource {
     private final List<Metric> metrics = new CopyOnWriteArrayList<>();
 
     /** Something that prints itself. */
@@ -37,7 +37,8 @@ public final class LabelledMetrics {
         return histogram;
     }
 
-    void print(PrometheusText text) {
+    @Override
+    public void print(PrometheusText text) {
         metrics.forEach(metric -> metric.print(text));
     }
 

@@ -1,0 +1,157 @@
+package io.trireme.deploy.command;
+
+import io.trireme.client.ApiResponse;
+import io.trireme.deploy.cluster.ApiAccess;
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.scheduling.ExplainRoute;
+import io.trireme.deploy.scheduling.ExplanationText;
+import io.trireme.scheduler.explain.Explanation;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/** Asks a server where a pod fits, and prints the response. */
+@Command(
+        name = "explain",
+        description = {
+            "Shows where a pod fits, and why not elsewhere.",
+            "Node by node: its scores, or the filters that reject it and what would make it fit."
+        },
+        mixinStandardHelpOptions = true)
+public final class ExplainCommand implements Callable<Integer> {
+    private static final Set<String> POD_KINDS = Set.of("pod", "pods", "po");
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    /** How the explanation is printed. */
+    enum Output {
+        text,
+        json
+    }
+
+    @Spec private CommandSpec spec;
+
+    @Parameters(
+            arity = "1..2",
+            paramLabel = "pod NAME",
+            hideParamSyntax = true,
+            description = "the pod; pod/NAME works too")
+    private List<String> target = List.of();
+
+    @Option(
+            names = {"-n", "--namespace"},
+            paramLabel = "NAME",
+            description = "the pod's namespace (default: the kubeconfig's, or default)")
+    private Optional<String> namespace = Optional.empty();
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
+    private Output output = Output.text;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description =
+                    "how many of the most promising nodes to show, 0 for all (default: ${DEFAULT-VALUE})")
+    private int limit = ExplainRoute.LIMIT_DEFAULT;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description =
+                    "ask the local cluster in this directory (default: .trireme beside the trireme script)")
+    private Optional<Path> directory = Optional.empty();
+
+    @Option(
+            names = "--config",
+            paramLabel = "CONFIG",
+            description =
+                    "ask the server with this configuration; admin.crt and admin.key must be in its pki-dir")
+    private Optional<Path> configuration = Optional.empty();
+
+    @Option(
+            names = "--kubeconfig",
+            paramLabel = "FILE",
+            description = "ask the cluster of this kubeconfig's current context")
+    private Optional<Path> kubeconfig = Optional.empty();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        String name = podName();
+        if (limit < 0) {
+            throw new ParameterException(spec.commandLine(), "--limit must not be negative");
+        }
+        ApiAccess access = access();
+        ApiResponse response =
+                access.get(ExplainRoute.target(namespace.orElse(access.namespace()), name, limit));
+        JsonNode document = document(response);
+        var out = spec.commandLine().getOut();
+        out.print(
+                switch (output) {
+                    case json -> document.toPrettyString() + "\n";
+                    case text -> ExplanationText.of(JSON.treeToValue(document, Explanation.class));
+                });
+        out.flush();
+        return 0;
+    }
+
+    private String podName() {
+        String[] words = String.join("/", target).split("/", -1);
+        if (words.length != 2 || !POD_KINDS.contains(words[0]) || words[1].isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "expected pod NAME, not \"" + String.join(" ", target) + '"');
+        }
+        return words[1];
+    }
+
+    private ApiAccess access() throws IOException {
+        if (configuration.isPresent() && kubeconfig.isPresent()) {
+            throw new ParameterException(
+                    spec.commandLine(), "give --config or --kubeconfig, not both");
+        }
+        if (kubeconfig.isPresent()) {
+            return ApiAccess.ofKubeconfig(kubeconfig.get());
+        }
+        if (configuration.isPresent()) {
+            var server = ServerConfig.load(configuration.get(), List.of());
+            return ApiAccess.of(
+                    server.ownApi(),
+                    ClusterPki.admin(server.pkiDir()).require("copy the operator's admin.* there"));
+        }
+        var local = LocalCluster.require(ClusterOptions.place(directory, Optional.empty()));
+        return ApiAccess.of(local.layout().balancer(), local.admin());
+    }
+
+    private static JsonNode document(ApiResponse response) throws IOException {
+        String status = "the server responded with status " + response.status();
+        JsonNode document;
+        try {
+            document = JSON.readTree(response.body());
+        } catch (JacksonException e) {
+            throw new IOException(status + ", and not with JSON", e);
+        }
+        if (!response.success()) {
+            throw new IOException(document.path("message").asString(status));
+        }
+        return document;
+    }
+}

@@ -1,0 +1,272 @@
+package io.trireme.deploy;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpServer;
+
+import io.trireme.api.codec.YamlTrees;
+import io.trireme.client.ApiCall;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.embedded.EmbeddedControlPlane;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** A server with a scheduler-config: its profile and extender, its metrics, and explain. */
+final class SchedulerIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final String PODS = "/api/v1/namespaces/default/pods";
+    private static final String EXPLAIN = "/trireme/v1/explain/namespaces/default/pods/";
+
+    @TempDir static Path directory;
+    private static HttpServer extender;
+    private static EmbeddedControlPlane server;
+    private static HttpTransport transport;
+
+    @BeforeAll
+    static void start() throws Exception {
+        extender =
+                HttpServer.create(
+                        new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
+                        0,
+                        "/filter",
+                        exchange -> {
+                            try (exchange) {
+                                exchange.getRequestBody().readAllBytes();
+                                exchange.sendResponseHeaders(200, 0);
+                                exchange.getResponseBody()
+                                        .write("{\"NodeNames\":[\"small\"]}".getBytes(UTF_8));
+                            }
+                        });
+        extender.start();
+        Path config =
+                Files.writeString(
+                        directory.resolve("scheduler.yaml"),
+                        """
+                apiVersion: kubescheduler.config.k8s.io/v1
+                kind: KubeSchedulerConfiguration
+                profiles:
+                - schedulerName: default-scheduler
+                - {schedulerName: tolerant, plugins: {multiPoint: {disabled: [{name: TaintToleration}]}}}
+                extenders:
+                - {urlPrefix: "http://127.0.0.1:%d", filterVerb: filter, nodeCacheCapable: true,
+                   managedResources: [{name: a.example/licence, ignoredByScheduler: true}]}
+                """
+                                .formatted(extender.getAddress().getPort()));
+        server =
+                EmbeddedControlPlane.open(
+                        List.of("--scheduler-config=" + config, "--node-monitor-grace-period=1h"));
+        transport =
+                new HttpTransport(
+                        HttpTransportConfig.of(
+                                List.of(server.address()),
+                                TlsContexts.mutual(
+                                        server.ca(), server.certificate(), server.key())));
+        createNode("small", 1);
+        createNode("large", 4);
+        createPod("big", "default-scheduler", "cpu: 1500m");
+    }
+
+    @AfterAll
+    static void stop() {
+        transport.close();
+        server.close();
+        extender.stop(0);
+    }
+
+    private static void create(String path, String yaml) throws InterruptedException {
+        byte[] json =
+                JsonMapper.shared()
+                        .writeValueAsBytes(YamlTrees.parse(yaml.getBytes(UTF_8)).value());
+        var response =
+                transport.call(
+                        new ApiCall(
+                                "POST",
+                                path,
+                                new TreeMap<>(Map.of("content-type", "application/json")),
+                                json));
+        assertEquals(201, response.status(), () -> new String(response.body(), UTF_8));
+    }
+
+    private static void createNode(String name, int cpus) throws InterruptedException {
+        create(
+                "/api/v1/nodes",
+                """
+                metadata: {name: %s}
+                spec: {taints: [{key: team, value: ml, effect: NoSchedule}]}
+                status:
+                  allocatable: {cpu: "%d", memory: 1Gi, pods: "10"}
+                  conditions: [{type: Ready, status: "True"}]
+                """
+                        .formatted(name, cpus));
+    }
+
+    private static void createPod(String name, String scheduler, String limits)
+            throws InterruptedException {
+        create(
+                PODS,
+                """
+                metadata: {name: %s}
+                spec:
+                  schedulerName: %s
+                  tolerations: [{key: node.kubernetes.io/not-ready, operator: Exists}]
+                  containers: [{name: main, image: example.test/main, resources: {limits: {%s}}}]
+                """
+                        .formatted(name, scheduler, limits));
+    }
+
+    private static String get(String path) throws InterruptedException {
+        return new String(transport.call(ApiCall.get(path)).body(), UTF_8);
+    }
+
+    private static String[] explain(String pod, String... options) {
+        return Stream.concat(
+                        Stream.of("explain", "pod", pod, "--kubeconfig=" + server.kubeconfig()),
+                        Stream.of(options))
+                .toArray(String[]::new);
+    }
+
+    private static String output(String... arguments) {
+        var out = new StringWriter();
+        Trireme.commandLine().setOut(new PrintWriter(out)).execute(arguments);
+        return out.toString();
+    }
+
+    @Test
+    void profileAndExtenderChooseTheNodeAndAreCounted() throws InterruptedException {
+        createPod("licensed", "tolerant", "a.example/licence: '1'");
+
+        await().atMost(LIMIT)
+                .until(
+                        () -> get("/metrics"),
+                        metrics ->
+                                metrics.contains(
+                                                "scheduler_schedule_attempts_total{profile=\"tolerant\",result=\"scheduled\"} 1")
+                                        && metrics.contains(
+                                                "scheduler_pending_pods{queue=\"unschedulable\"} 1")
+                                        && metrics.contains(
+                                                "scheduler_pod_scheduling_attempts_bucket{le=\"16\"} 1"));
+
+        assertEquals(
+                "small",
+                JsonMapper.shared()
+                        .readTree(get(PODS + "/licensed"))
+                        .at("/spec/nodeName")
+                        .asString());
+        var families =
+                get("/metrics")
+                        .lines()
+                        .filter(line -> line.startsWith("# TYPE scheduler_"))
+                        .map(line -> line.split(" ", -1)[2])
+                        .toList();
+        assertEquals(families.stream().distinct().toList(), families);
+        await().atMost(LIMIT)
+                .until(
+                        () -> output(explain("licensed")),
+                        text ->
+                                text.contains("is bound to small")
+                                        && text.contains("\nNODE    SCORE"));
+    }
+
+    @Test
+    void explainNamesWhatWouldMakeThePodFit() {
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () ->
+                                assertEquals(
+                                        """
+                Pod default/big is pending.
+                It fits on 0 of 2 nodes (profile default-scheduler).
+
+                NODES   ONLY REASON ON   PLUGIN             REASON
+                2       1                TaintToleration    node(s) had untolerated taint(s)
+                1       0                NodeResourcesFit   Insufficient cpu
+
+                large
+                  TaintToleration: node(s) had untolerated taint(s)
+                    -> tolerate the taint team=ml:NoSchedule
+
+                small
+                  TaintToleration: node(s) had untolerated taint(s)
+                    -> tolerate the taint team=ml:NoSchedule
+                  NodeResourcesFit: Insufficient cpu
+                    -> needs 500m more cpu: requests 1500m, and 0 of 1 are taken
+                """,
+                                        output(explain("big"))));
+    }
+
+    @Test
+    void jsonHasTheFieldsOfTheOpenApiDocument() throws InterruptedException {
+        String json =
+                await().atMost(LIMIT)
+                        .until(
+                                () -> output(explain("big", "-o", "json", "--limit=1")),
+                                text -> text.contains("large"));
+        JsonNode explanation = JsonMapper.shared().readTree(json);
+        JsonNode schema =
+                JsonMapper.shared()
+                        .readTree(get("/openapi/v3/trireme/v1"))
+                        .at("/components/schemas/io.trireme.v1.PodExplanation/properties");
+
+        assertEquals(1, explanation.path("nodes").size());
+        assertEquals(Set.copyOf(schema.propertyNames()), Set.copyOf(explanation.propertyNames()));
+        assertEquals(
+                Set.copyOf(schema.at("/nodes/items/properties").propertyNames()),
+                Set.copyOf(explanation.at("/nodes/0").propertyNames()));
+    }
+
+    @Test
+    void mistakesAreNamed() {
+        new CommandRun().assertSaid(1, "pods \"absent\" not found", explain("absent"));
+        new CommandRun().assertSaid(2, "expected pod NAME", "explain", "node", "small");
+    }
+
+    @Test
+    void callerNeedsThePathAndThePod() throws InterruptedException {
+        var call = ApiCall.get(EXPLAIN + "big").withHeader("impersonate-user", "alice");
+        assertEquals(403, transport.call(call).status());
+
+        bindToAlice("trireme:operator");
+        await().atMost(LIMIT)
+                .until(
+                        () -> new String(transport.call(call).body(), UTF_8),
+                        body -> body.contains("cannot get resource"));
+
+        bindToAlice("system:kube-scheduler");
+        await().atMost(LIMIT).until(() -> transport.call(call).status() == 200);
+    }
+
+    private static void bindToAlice(String role) throws InterruptedException {
+        create(
+                "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
+                """
+                metadata: {generateName: alice-}
+                roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "%s"}
+                subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: alice}]
+                """
+                        .formatted(role));
+    }
+}
