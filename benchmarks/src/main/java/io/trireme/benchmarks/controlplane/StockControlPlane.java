@@ -1,0 +1,241 @@
+package io.trireme.benchmarks.controlplane;
+
+import io.trireme.benchmarks.etcd.EtcdMembers;
+import io.trireme.chaos.machines.FileTree;
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.ports.FreePorts;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.random.RandomGenerator;
+
+import javax.net.ssl.SSLContext;
+
+/**
+ * Three kube-apiservers, each on its own one of three etcd members, as kubeadm stacks them. There
+ * is no kube-controller-manager; {@link #startSchedulers} adds the schedulers.
+ */
+public final class StockControlPlane implements MeasuredControlPlane {
+    private static final Duration START_LIMIT = Duration.ofMinutes(3);
+    private static final Duration POLL = Duration.ofMillis(250);
+    private static final int LOG_LINES = 10;
+
+    private final Path programs;
+    private final Path directory;
+    private final ClusterPki.ClientFiles admin;
+    private final List<URI> apiServers = new ArrayList<>();
+    private final Map<String, Process> processes = new ConcurrentSkipListMap<>();
+
+    /** For a JVM that exits without a close, for instance by Ctrl-C. */
+    private final Thread atExit = new Thread(this::killAll, "stock-control-plane-down");
+
+    private StockControlPlane(Path programs, Path directory) {
+        this.programs = programs;
+        this.directory = directory;
+        this.admin = ClusterPki.admin(directory.resolve("pki"));
+    }
+
+    /**
+     * Checks that a directory has the programs.
+     *
+     * @throws IOException naming the one that is missing
+     */
+    public static void requirePrograms(Path programs) throws IOException {
+        for (String name : List.of("etcd", "kube-apiserver", "kube-scheduler")) {
+            if (!Files.isExecutable(programs.resolve(name))) {
+                throw new IOException(
+                        programs
+                                + " has no "
+                                + name
+                                + "; conda-forge's kubernetes-server and etcd packages provide it");
+            }
+        }
+    }
+
+    /**
+     * Starts etcd and the API servers, and waits until they are ready.
+     *
+     * @param programs the directory with etcd, kube-apiserver and kube-scheduler
+     * @param parent gets a directory for data and logs
+     */
+    public static StockControlPlane start(Path programs, Path parent)
+            throws IOException, InterruptedException {
+        requirePrograms(programs);
+        var stock =
+                new StockControlPlane(programs, Files.createTempDirectory(parent, "kubernetes-"));
+        Runtime.getRuntime().addShutdownHook(stock.atExit);
+        try {
+            stock.startServers();
+            return stock;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            stock.close();
+            throw e;
+        }
+    }
+
+    private void startServers() throws IOException, InterruptedException {
+        var etcd = EtcdMembers.prepare(programs.resolve("etcd"), directory);
+        ClusterPki.openOrCreate(etcd.pki(), Instant.now()).issueAdmin();
+        var ports = new FreePorts(RandomGenerator.getDefault());
+        for (var member : etcd.commands().entrySet()) {
+            run("etcd-" + member.getKey(), member.getValue());
+        }
+        for (String name : etcd.commands().keySet()) {
+            int port = ports.next();
+            String store = etcd.clientUrls().get(apiServers.size());
+            run("kube-apiserver-" + name, apiServerCommand(etcd.pki(), name, port, store));
+            apiServers.add(URI.create("https://127.0.0.1:" + port));
+        }
+        for (URI server : apiServers) {
+            awaitOk(server, "/readyz");
+        }
+    }
+
+    private List<String> apiServerCommand(Path pki, String name, int port, String store) {
+        var etcdClient = ClusterPki.etcdClient(pki);
+        return List.of(
+                programs.resolve("kube-apiserver").toString(),
+                "--bind-address=127.0.0.1",
+                "--advertise-address=127.0.0.1",
+                // The Service kubernetes may not have a loopback endpoint.
+                "--endpoint-reconciler-type=none",
+                "--secure-port=" + port,
+                "--tls-cert-file=" + pki.resolve(name + "-apiserver.crt"),
+                "--tls-private-key-file=" + pki.resolve(name + "-apiserver.key"),
+                "--client-ca-file=" + admin.ca(),
+                "--authorization-mode=Node,RBAC",
+                "--enable-admission-plugins=NodeRestriction",
+                "--etcd-servers=" + store,
+                "--etcd-cafile=" + etcdClient.ca(),
+                "--etcd-certfile=" + etcdClient.certificate(),
+                "--etcd-keyfile=" + etcdClient.key(),
+                "--service-account-issuer=https://kubernetes.default.svc",
+                "--service-account-key-file=" + ClusterPki.tokenPublicKeys(pki),
+                "--service-account-signing-key-file=" + ClusterPki.tokenKey(pki),
+                "--service-cluster-ip-range=10.0.0.0/24");
+    }
+
+    /**
+     * Starts a kube-scheduler at each API server, with the client rate limit lifted, and waits
+     * until one is the leader.
+     */
+    public void startSchedulers() throws IOException, InterruptedException {
+        for (int i = 0; i < apiServers.size(); i++) {
+            String name = "kube-scheduler-" + (i + 1);
+            Path kubeconfig = directory.resolve(name + ".kubeconfig");
+            Files.writeString(kubeconfig, kubeconfig(apiServers.get(i)));
+            run(
+                    name,
+                    List.of(
+                            programs.resolve("kube-scheduler").toString(),
+                            "--kubeconfig=" + kubeconfig,
+                            "--secure-port=0",
+                            "--kube-api-qps=100000",
+                            "--kube-api-burst=100000"));
+        }
+        awaitOk(
+                apiServers.getFirst(),
+                "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler");
+    }
+
+    /** Its paths are relative to the file. */
+    private static String kubeconfig(URI server) {
+        return """
+               apiVersion: v1
+               kind: Config
+               clusters: [{name: stock, cluster: {server: "%s", certificate-authority: pki/ca.crt}}]
+               users: [{name: admin, user: {client-certificate: pki/admin.crt, client-key: pki/admin.key}}]
+               contexts: [{name: stock, context: {cluster: stock, user: admin}}]
+               current-context: stock
+               """
+                .formatted(server);
+    }
+
+    private void run(String name, List<String> command) throws IOException {
+        processes.put(
+                name,
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(log(name).toFile())
+                        .start());
+    }
+
+    private Path log(String name) {
+        return directory.resolve(name + ".log");
+    }
+
+    private void awaitOk(URI server, String path) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        try (var transport =
+                new HttpTransport(HttpTransportConfig.of(List.of(server), adminTls()))) {
+            while (!isOk(transport, path)) {
+                requireAlive();
+                if (System.nanoTime() - start > START_LIMIT.toNanos()) {
+                    throw new IOException(server + path + " did not succeed within " + START_LIMIT);
+                }
+                Thread.sleep(POLL);
+            }
+        }
+    }
+
+    private static boolean isOk(HttpTransport transport, String path) throws InterruptedException {
+        try {
+            return transport.call(ApiCall.get(path)).success();
+        } catch (ApiUnreachableException _) {
+            // Not listening yet.
+            return false;
+        }
+    }
+
+    private void requireAlive() throws IOException {
+        for (var process : processes.entrySet()) {
+            if (!process.getValue().isAlive()) {
+                List<String> lines = Files.readAllLines(log(process.getKey()));
+                var last = lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size());
+                throw new IOException(
+                        process.getKey() + " has exited:\n" + String.join("\n", last));
+            }
+        }
+    }
+
+    @Override
+    public List<URI> apiServers() {
+        return List.copyOf(apiServers);
+    }
+
+    @Override
+    public SSLContext adminTls() {
+        return TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
+    }
+
+    @Override
+    public List<ProcessHandle> processes() throws IOException {
+        requireAlive();
+        return processes.values().stream().map(Process::toHandle).toList();
+    }
+
+    private void killAll() {
+        processes.values().forEach(Process::destroyForcibly);
+        processes.values().forEach(process -> process.onExit().join());
+    }
+
+    @Override
+    public void close() throws IOException {
+        killAll();
+        Runtime.getRuntime().removeShutdownHook(atExit);
+        FileTree.delete(directory);
+    }
+}

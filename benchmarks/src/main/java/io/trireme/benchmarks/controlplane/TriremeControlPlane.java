@@ -1,0 +1,65 @@
+package io.trireme.benchmarks.controlplane;
+
+import io.trireme.chaos.cluster.RunningCluster;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import javax.net.ssl.SSLContext;
+
+/** Three servers that {@code ./trireme up} starts. */
+public final class TriremeControlPlane implements MeasuredControlPlane {
+    private static final int SERVERS = 3;
+
+    private final RunningCluster cluster;
+
+    private TriremeControlPlane(RunningCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /**
+     * Starts the servers and waits until they are ready.
+     *
+     * @param parent gets a directory for the data
+     * @param settings lines to add to each server.yaml
+     */
+    public static TriremeControlPlane start(Path parent, List<String> settings)
+            throws IOException, InterruptedException {
+        Path root = Files.createTempDirectory(parent, "trireme-");
+        Files.write(
+                Files.createDirectory(root.resolve("cluster")).resolve("settings.yaml"), settings);
+        return new TriremeControlPlane(RunningCluster.up(root, SERVERS, 0));
+    }
+
+    @Override
+    public List<URI> apiServers() throws IOException {
+        var addresses = new ArrayList<URI>();
+        for (String server : cluster.servers()) {
+            addresses.add(cluster.apiAddress(server));
+        }
+        return addresses;
+    }
+
+    @Override
+    public SSLContext adminTls() {
+        return cluster.adminTls();
+    }
+
+    @Override
+    public List<ProcessHandle> processes() throws IOException {
+        var processes = new ArrayList<ProcessHandle>();
+        for (String server : cluster.servers()) {
+            processes.add(cluster.process(server));
+        }
+        return processes;
+    }
+
+    @Override
+    public void close() throws IOException {
+        cluster.close();
+    }
+}

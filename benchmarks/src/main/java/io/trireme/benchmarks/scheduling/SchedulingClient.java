@@ -1,0 +1,228 @@
+package io.trireme.benchmarks.scheduling;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
+import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClient;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.DeleteOptions;
+import io.trireme.client.ListOptions;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.ObjectWatch;
+import io.trireme.client.PatchType;
+import io.trireme.client.WatchOptions;
+import io.trireme.client.WatchedEvent;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The client that loads either system: 32 concurrent callers, spread over the API servers. */
+final class SchedulingClient implements AutoCloseable {
+    private static final int CALLERS = 32;
+    private static final int GROUP_SIZE_MAX = 100;
+    private static final String NAMESPACE = "default";
+    private static final String NODE_PREFIX = "node-";
+    private static final Duration LIMIT = Duration.ofMinutes(5);
+
+    private final MeasuredControlPlane controlPlane;
+    private final List<HttpTransport> transports = new ArrayList<>();
+    private final int nodes;
+    private int rounds;
+
+    /**
+     * The cost of one round of pods.
+     *
+     * @param created from the first create until the last one was acknowledged
+     * @param bound from the first create until the last binding was seen
+     * @param cpu of the whole control plane in that time
+     * @param satisfied whether the bindings obey the pods' constraints
+     */
+    record Round(Duration created, Duration bound, Duration cpu, boolean satisfied) {}
+
+    private interface Call {
+        void run(ApiClient client, int number) throws InterruptedException;
+    }
+
+    SchedulingClient(MeasuredControlPlane controlPlane, int nodes) throws IOException {
+        this.controlPlane = controlPlane;
+        this.nodes = nodes;
+        for (URI server : controlPlane.apiServers()) {
+            var config = HttpTransportConfig.of(List.of(server), controlPlane.adminTls());
+            transports.add(new HttpTransport(config.withLimits(LIMIT, LIMIT, LIMIT)));
+        }
+    }
+
+    /** Creates ready nodes without kubelets, and the ServiceAccount that pods need. */
+    void prepare() throws InterruptedException, ExecutionException {
+        // One connection to each server, which the callers share.
+        for (HttpTransport transport : transports) {
+            transport.call(ApiCall.get("/version"));
+        }
+        var account =
+                new ServiceAccountBuilder()
+                        .withNewMetadata()
+                        .withNamespace(NAMESPACE)
+                        .withName("default")
+                        .endMetadata()
+                        .build();
+        try {
+            client(0).resource(ServiceAccount.class).create(account);
+        } catch (ApiClientException e) {
+            if (!e.isAlreadyExists()) {
+                throw e;
+            }
+        }
+        // Admission taints every new node as not ready.
+        byte[] untaint = "{\"spec\":{\"taints\":null}}".getBytes(UTF_8);
+        inParallel(
+                nodes,
+                (client, number) -> {
+                    Node node = client.resource(Node.class).create(node(number));
+                    client.resource(Node.class).patch(ObjectKey.of(node), PatchType.MERGE, untaint);
+                });
+    }
+
+    private static Node node(int number) {
+        var resources =
+                Map.of(
+                        "cpu",
+                        new Quantity("16"),
+                        "memory",
+                        new Quantity("64Gi"),
+                        "pods",
+                        new Quantity("110"));
+        String name = NODE_PREFIX + number;
+        return new NodeBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .addToLabels(PodWorkload.HOSTNAME, name)
+                .addToLabels(PodWorkload.ZONE, "zone-" + number % PodWorkload.ZONES)
+                .endMetadata()
+                .withNewStatus()
+                .withCapacity(resources)
+                .withAllocatable(resources)
+                .addNewCondition()
+                .withType("Ready")
+                .withStatus("True")
+                .endCondition()
+                .endStatus()
+                .build();
+    }
+
+    /** Creates pods, waits until all are bound, and deletes them. */
+    Round schedule(PodWorkload workload, int pods)
+            throws IOException, InterruptedException, ExecutionException {
+        String prefix = "round-" + ++rounds + "-";
+        int groupSize = Math.min(GROUP_SIZE_MAX, nodes / 2);
+        var resource = client(0).resource(Pod.class);
+        String version =
+                resource.list(NAMESPACE, ListOptions.ALL.withPage(1, "")).resourceVersion();
+        var options = new WatchOptions("", "spec.nodeName!=", version, false, LIMIT);
+        Round round;
+        try (var watcher = Executors.newVirtualThreadPerTaskExecutor();
+                var watch = resource.watch(NAMESPACE, options)) {
+            var bindings = watcher.submit(() -> awaitBindings(watch, pods));
+            Duration cpu = controlPlane.cpuTime();
+            long start = System.nanoTime();
+            inParallel(
+                    pods,
+                    (client, number) ->
+                            client.resource(Pod.class)
+                                    .create(
+                                            workload.pod(
+                                                    NAMESPACE,
+                                                    prefix + number,
+                                                    prefix + number / groupSize)));
+            Duration created = Duration.ofNanos(System.nanoTime() - start);
+            var groups = bindings.get();
+            round =
+                    new Round(
+                            created,
+                            Duration.ofNanos(System.nanoTime() - start),
+                            controlPlane.cpuTime().minus(cpu),
+                            groups.values().stream().allMatch(workload::isSatisfiedBy));
+        }
+        var atOnce = DeleteOptions.DEFAULT.withGracePeriodSeconds(0);
+        inParallel(
+                pods,
+                (client, number) ->
+                        client.resource(Pod.class).delete(NAMESPACE, prefix + number, atOnce));
+        return round;
+    }
+
+    /** Returns the numbers of the nodes of each group's pods. */
+    private static Map<String, List<Integer>> awaitBindings(ObjectWatch<Pod> watch, int pods)
+            throws InterruptedException {
+        var groups = new HashMap<String, List<Integer>>();
+        int bound = 0;
+        while (bound < pods) {
+            var event = watch.next();
+            if (event.isEmpty()) {
+                throw new IllegalStateException(
+                        "the watch ended after " + bound + " of " + pods + " bindings");
+            }
+            if (event.get().kind() == WatchedEvent.Kind.ADDED) {
+                Pod pod = event.get().object();
+                groups.computeIfAbsent(
+                                pod.getMetadata().getLabels().get(PodWorkload.GROUP),
+                                _ -> new ArrayList<>())
+                        .add(
+                                Integer.valueOf(
+                                        pod.getSpec()
+                                                .getNodeName()
+                                                .substring(NODE_PREFIX.length())));
+                bound++;
+            }
+        }
+        return groups;
+    }
+
+    private void inParallel(int count, Call call) throws InterruptedException, ExecutionException {
+        var next = new AtomicInteger();
+        var callers = new ArrayList<Callable<Void>>();
+        for (int i = 0; i < CALLERS; i++) {
+            ApiClient client = client(i);
+            callers.add(
+                    () -> {
+                        for (int number = next.getAndIncrement();
+                                number < count;
+                                number = next.getAndIncrement()) {
+                            call.run(client, number);
+                        }
+                        return null;
+                    });
+        }
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var caller : threads.invokeAll(callers)) {
+                caller.get();
+            }
+        }
+    }
+
+    private ApiClient client(int caller) {
+        return new ApiClient(transports.get(caller % transports.size()));
+    }
+
+    @Override
+    public void close() {
+        transports.forEach(HttpTransport::close);
+    }
+}
