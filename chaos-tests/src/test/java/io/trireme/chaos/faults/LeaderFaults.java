@@ -31,15 +31,27 @@ final class LeaderFaults {
 
     private final FaultCluster servers;
     private final StoreWatch watch;
+    private final String lease;
+    private final List<FaultKind> kinds;
     private final ObjectHistory history = new ObjectHistory();
 
     LeaderFaults(FaultCluster servers, StoreWatch watch) {
+        this(servers, watch, CONTROLLERS, KINDS);
+    }
+
+    /**
+     * @param lease namespace and name of the Lease whose holder is lost
+     * @param kinds the faults, used in turn
+     */
+    LeaderFaults(FaultCluster servers, StoreWatch watch, String lease, List<FaultKind> kinds) {
+        this.lease = lease;
+        this.kinds = kinds;
         this.servers = servers;
         this.watch = watch;
     }
 
     /** All that was told until now. */
-    private ObjectHistory history() {
+    ObjectHistory history() {
         history.add(watch.next());
         return history;
     }
@@ -70,7 +82,7 @@ final class LeaderFaults {
 
     private void loseLeaders(String name, ControllerWork work, int faults, Random random)
             throws IOException, InterruptedException {
-        long terms = history.terms().count(CONTROLLERS);
+        long terms = history.terms().count(lease);
         int round = 0;
         for (int i = 0; i < faults; i++) {
             if (round == 0 || work.done(wholeHistory())) {
@@ -78,13 +90,13 @@ final class LeaderFaults {
                 work.begin(round);
             }
             awaitChanges(random);
-            loseLeader(name, KINDS.get(i % KINDS.size()), random);
+            loseLeader(name, kinds.get(i % kinds.size()), random);
         }
         watch.catchUp();
         await("work").atMost(WORK_LIMIT).until(() -> work.done(history()));
         System.out.printf(
                 "%s: %d faults in %d rounds, %d new leaders%n",
-                name, faults, round, history.terms().count(CONTROLLERS) - terms);
+                name, faults, round, history.terms().count(lease) - terms);
     }
 
     /** What came to no end, perhaps on a crowded machine, tells what went wrong until then. */
@@ -134,9 +146,9 @@ final class LeaderFaults {
         cluster.awaitReady(cluster.servers());
     }
 
-    /** The server whose controllers work; its name begins the holder's. */
+    /** The server that holds the Lease; its name begins the holder's. */
     private Optional<String> leader() {
-        return history().terms().holder(CONTROLLERS).map(holder -> holder.split("_", 2)[0]);
+        return history().terms().holder(lease).map(holder -> holder.split("_", 2)[0]);
     }
 
     private void judge(String name, ControllerWork work, int begin)
