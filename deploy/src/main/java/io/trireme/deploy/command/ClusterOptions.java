@@ -36,11 +36,8 @@ final class ClusterOptions {
         Path home = Path.of(System.getProperty("trireme.home", ".")).toAbsolutePath().normalize();
         // A package's launcher names a directory, because its installation may be read-only.
         var named =
-                folder
-                        .or(
-                                () ->
-                                        Optional.ofNullable(System.getProperty("trireme.dir"))
-                                                .map(Path::of));
+                folder.or(
+                        () -> Optional.ofNullable(System.getProperty("trireme.dir")).map(Path::of));
         Path cluster = absolute(named.orElse(home.resolve(".trireme")));
         return new LocalCluster.Place(
                 cluster,
