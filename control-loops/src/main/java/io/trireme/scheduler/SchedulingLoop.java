@@ -254,7 +254,9 @@ final class SchedulingLoop implements Environment {
 
     @Override
     public void runAsync(String description, Handle.ApiWork work) {
-        callersTerm().start(description, work);
+        if (callersTerm().start(description, work).isEmpty()) {
+            throw new IllegalStateException("the scheduler's term has ended");
+        }
     }
 
     @Override

@@ -49,6 +49,8 @@ public interface Handle {
     /**
      * Runs work on a virtual thread of the current term, which interrupts it when it ends. A
      * failure is logged and not retried.
+     *
+     * @throws IllegalStateException if the term has ended, in which case the work never runs
      */
     void runAsync(String description, ApiWork work);
 

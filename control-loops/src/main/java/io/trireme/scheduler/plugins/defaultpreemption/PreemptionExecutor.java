@@ -44,7 +44,12 @@ final class PreemptionExecutor {
 
     void start(PodInfo preemptor, Candidate candidate) {
         running.put(preemptor.uid(), false);
-        handle.runAsync("preemption for " + preemptor.key(), () -> run(preemptor, candidate));
+        try {
+            handle.runAsync("preemption for " + preemptor.key(), () -> run(preemptor, candidate));
+        } catch (IllegalStateException e) {
+            running.remove(preemptor.uid());
+            throw e;
+        }
     }
 
     private void run(PodInfo preemptor, Candidate candidate) throws InterruptedException {
