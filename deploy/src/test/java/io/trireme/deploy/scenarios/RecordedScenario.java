@@ -92,7 +92,7 @@ record RecordedScenario(
                         .filter(line -> !line.isBlank())
                         .map(line -> line.replaceFirst("^ *[\\d.]+ ", ""))
                         .toList(),
-                Arrays.stream(parts[3].split("(?m)^---$", -1))
+                Arrays.stream((parts.length > 3 ? parts[3] : "").split("(?m)^---$", -1))
                         .filter(document -> !document.isBlank())
                         .map(document -> YamlTrees.parse(document.getBytes(UTF_8)).value())
                         .toList());

@@ -14,6 +14,7 @@ import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiResponse;
 import io.trireme.client.ListOptions;
+import io.trireme.client.informer.SharedInformers;
 import io.trireme.controllers.ClusterKeys;
 import io.trireme.controllers.ControllerManager;
 import io.trireme.controllers.ControllerManagerConfig;
@@ -67,11 +68,17 @@ final class ScenarioCluster implements AutoCloseable {
     private final Deque<Runnable> closing = new ArrayDeque<>();
     private final Path pki;
     private final TestRegistry server;
+    private final ApiClient schedulerClient;
+    private final SharedInformers schedulerCaches;
 
     private ScenarioCluster(Path pki) {
         this.pki = pki;
         server = TestRegistry.withBootstrapRoles(clock);
         closing.push(server::close);
+        schedulerClient = client(User.of(User.SCHEDULER_NAME, User.AUTHENTICATED));
+        schedulerCaches =
+                new SharedInformers(schedulerClient, random.split(), new MetricRegistry());
+        closing.push(schedulerCaches::close);
     }
 
     /**
@@ -112,6 +119,17 @@ final class ScenarioCluster implements AutoCloseable {
                         config.withDisabled(disabled)
                                 .withAutoscaler(AutoscalerConfig.DEFAULT.withSyncPeriod(SOON)));
         return cluster;
+    }
+
+    /** A cluster with a scheduler alone, as the scheduler's scenarios were recorded. */
+    static ScenarioCluster withSchedulerOnly(Path pki) {
+        var cluster = new ScenarioCluster(pki);
+        cluster.startScheduler();
+        return cluster;
+    }
+
+    SharedInformers schedulerCaches() {
+        return schedulerCaches;
     }
 
     TestRegistry server() {
@@ -172,7 +190,8 @@ final class ScenarioCluster implements AutoCloseable {
                 Scheduler.open(
                         SchedulerConfig.of(
                                 ElectionConfig.of("kube-system", SchedulerConfig.LEASE, SERVER)),
-                        client(User.of(User.SCHEDULER_NAME, User.AUTHENTICATED)),
+                        schedulerClient,
+                        schedulerCaches,
                         clock,
                         random.split(),
                         new MetricRegistry());
