@@ -17,6 +17,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.controllers.ClusterKeys;
 import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.controllers.certificates.CertificateSigner;
+import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.AdvertisedAddress;
 import io.trireme.deploy.config.DefaultRoute;
 import io.trireme.deploy.config.EtcdDoor;
@@ -87,21 +88,28 @@ public final class ControlPlane implements AutoCloseable {
             throws IOException {
         // First, since it may find the configuration wrong.
         var issuer = TokenSigning.of(config);
-        var registryConfig = registryConfig(config).withTokens(issuer);
+        var certificates = CertificateRotation.open(config, clock);
+        var registryConfig = registryConfig(config, certificates).withTokens(issuer);
         var controllerConfig = controllerConfig(config, issuer, clock);
         var scheduler = BuiltInScheduler.of(config.scheduler());
         var metrics = new SummingRegistry();
-        var certificates = parts.add(CertificateExpiry.watch(config, clock));
         var definitions = BuiltInKinds.definitions();
         var schemas = SchemaCatalog.builtIn();
 
         var store = parts.add(RatisStore.open(StoreSettings.of(config), metrics));
         fault = store.fault();
-        var sources = new ArrayList<MetricSource>(List.of(new EtcdMetrics(store), certificates));
+        certificates.onChange(config.raftCertificate(), store::reloadTls);
+        var sources =
+                new ArrayList<MetricSource>(
+                        List.of(new EtcdMetrics(store), certificates.metrics()));
         scheduler.metrics().ifPresent(sources::add);
         config.etcd()
                 .map(door -> parts.add(EtcdServer.open(etcdConfig(config, door), store)))
-                .ifPresent(door -> sources.add(new EtcdCallMetrics(door.metrics())));
+                .ifPresent(
+                        etcd -> {
+                            sources.add(new EtcdCallMetrics(etcd.metrics()));
+                            certificates.onChange(config.etcdCertificate(), etcd::reloadTls);
+                        });
 
         var resources =
                 parts.add(
@@ -150,6 +158,9 @@ public final class ControlPlane implements AutoCloseable {
                 .addKeyValue("api", config.apiBind())
                 .addKeyValue("raft", config.raftBind())
                 .log("API server started");
+
+        certificates.onChange(config.apiCertificate(), api::reloadTls);
+        parts.add(certificates).start();
 
         var leases = new ElectedLeases(resources.reader());
         parts.add(
@@ -219,7 +230,8 @@ public final class ControlPlane implements AutoCloseable {
                         .withProgressInterval(door.limits().progressInterval()));
     }
 
-    private static RegistryConfig registryConfig(ServerConfig config) throws IOException {
+    private static RegistryConfig registryConfig(
+            ServerConfig config, CertificateRotation certificates) throws IOException {
         HostPort advertise = config.apiAdvertise();
         var family = config.serviceFamily();
         var address = AdvertisedAddress.of(advertise, family, () -> DefaultRoute.address(family));
@@ -235,8 +247,10 @@ public final class ControlPlane implements AutoCloseable {
                                 config.name(), HostName.find(), advertise.toString()))
                 .withAllowPrivileged(config.allowPrivileged())
                 .withFeatures(config.features())
-                .withUpstream(KubeletAccess.upstream(config), KubeletAccess.kubelets(config))
-                .withFrontProxy(KubeletAccess.frontProxy(config));
+                .withUpstream(
+                        KubeletAccess.upstream(config),
+                        KubeletAccess.kubelets(config, certificates))
+                .withFrontProxy(KubeletAccess.frontProxy(config, certificates));
     }
 
     private static ApiServerConfig apiServerConfig(ServerConfig config) {

@@ -6,6 +6,7 @@ import io.trireme.apiserver.upstream.AllowedDestinations;
 import io.trireme.apiserver.upstream.ClientIdentity;
 import io.trireme.apiserver.upstream.UpstreamConfig;
 import io.trireme.apiserver.upstream.UpstreamTls;
+import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.OutgoingSettings;
 import io.trireme.deploy.config.ServerConfig;
@@ -41,8 +42,10 @@ final class KubeletAccess {
      *
      * @throws ConfigException a file is there that cannot be used
      */
-    static KubeletConfig kubelets(ServerConfig config) throws IOException {
-        var identity = identity("kubelets", config.kubeletCertificate(), config.kubeletKey());
+    static KubeletConfig kubelets(ServerConfig config, CertificateRotation rotation)
+            throws IOException {
+        var identity =
+                identity("kubelets", config.kubeletCertificate(), config.kubeletKey(), rotation);
         var authorities = Pem.certificates(Files.readAllBytes(config.clientCa()));
         return KubeletConfig.of(
                         UpstreamTls.verifying(authorities, identity),
@@ -55,13 +58,18 @@ final class KubeletAccess {
      *
      * @throws ConfigException a file is there that cannot be used
      */
-    static Optional<ClientIdentity> frontProxy(ServerConfig config) throws IOException {
+    static Optional<ClientIdentity> frontProxy(ServerConfig config, CertificateRotation rotation)
+            throws IOException {
         return identity(
-                "aggregated API servers", config.frontProxyCertificate(), config.frontProxyKey());
+                "aggregated API servers",
+                config.frontProxyCertificate(),
+                config.frontProxyKey(),
+                rotation);
     }
 
     /** A folder of certificates that was made by an older version may have none. */
-    private static Optional<ClientIdentity> identity(String whom, Path certificate, Path key)
+    private static Optional<ClientIdentity> identity(
+            String whom, Path certificate, Path key, CertificateRotation rotation)
             throws IOException {
         if (!Files.exists(certificate) && !Files.exists(key)) {
             log.atInfo()
@@ -72,10 +80,12 @@ final class KubeletAccess {
             return Optional.empty();
         }
         try {
-            return Optional.of(
+            var identity =
                     new ClientIdentity(
                             Pem.certificates(Files.readAllBytes(certificate)),
-                            Pem.privateKey(Files.readAllBytes(key))));
+                            Pem.privateKey(Files.readAllBytes(key)));
+            rotation.onChange(certificate, (chain, newKey, _) -> identity.replace(chain, newKey));
+            return Optional.of(identity);
         } catch (IllegalArgumentException e) {
             throw new ConfigException(
                     certificate + " with the key " + key + " holds " + e.getMessage(), e);

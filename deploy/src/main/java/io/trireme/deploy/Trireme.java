@@ -2,6 +2,7 @@ package io.trireme.deploy;
 
 import io.trireme.deploy.command.AgentCommand;
 import io.trireme.deploy.command.BalancerCommand;
+import io.trireme.deploy.command.CertificatesCommand;
 import io.trireme.deploy.command.DownCommand;
 import io.trireme.deploy.command.ExplainCommand;
 import io.trireme.deploy.command.HollowNodesCommand;
@@ -38,6 +39,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             ImageCommand.class,
             StoreCommand.class,
             PkiCommand.class,
+            CertificatesCommand.class,
             ServerCommand.class,
             AgentCommand.class,
             TokenCommand.class,

@@ -26,6 +26,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -237,6 +239,13 @@ public final class ApiServer implements AutoCloseable {
     /** Where the server listens, with the real port. */
     public InetSocketAddress address() {
         return http.address();
+    }
+
+    /**
+     * Presents another serving certificate on new connections; see {@link HttpServer#reloadTls}.
+     */
+    public void reloadTls(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> cas) {
+        http.reloadTls(chain, key, cas);
     }
 
     /** The door for callers within the process. */

@@ -28,12 +28,12 @@ import javax.net.ssl.X509ExtendedTrustManager;
 public final class UpstreamTls {
     private static final char[] NO_PASSWORD = {};
 
-    private final SSLContext context;
+    private final Contexts contexts;
     private final boolean verified;
     private final Optional<String> serverName;
 
-    private UpstreamTls(SSLContext context, boolean verified, Optional<String> serverName) {
-        this.context = context;
+    private UpstreamTls(Contexts contexts, boolean verified, Optional<String> serverName) {
+        this.contexts = contexts;
         this.verified = verified;
         this.serverName = serverName;
     }
@@ -42,7 +42,8 @@ public final class UpstreamTls {
     public static UpstreamTls verifying(
             Collection<X509Certificate> authorities, Optional<ClientIdentity> identity) {
         try {
-            return new UpstreamTls(context(trust(authorities), identity), true, Optional.empty());
+            return new UpstreamTls(
+                    new Contexts(trust(authorities), identity), true, Optional.empty());
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException("the CA certificates cannot be used", e);
         }
@@ -51,7 +52,7 @@ public final class UpstreamTls {
     /** As {@link #verifying}, with the authorities of the JDK. */
     public static UpstreamTls verifyingByWellKnown(Optional<ClientIdentity> identity) {
         try {
-            return new UpstreamTls(context(null, identity), true, Optional.empty());
+            return new UpstreamTls(new Contexts(null, identity), true, Optional.empty());
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException("the JDK's trusted CAs cannot be used", e);
         }
@@ -61,7 +62,7 @@ public final class UpstreamTls {
     public static UpstreamTls insecure(Optional<ClientIdentity> identity) {
         try {
             var all = new TrustManager[] {new AllTrusted()};
-            return new UpstreamTls(context(all, identity), false, Optional.empty());
+            return new UpstreamTls(new Contexts(all, identity), false, Optional.empty());
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException("the client's certificate cannot be used", e);
         }
@@ -69,10 +70,10 @@ public final class UpstreamTls {
 
     /** The name that is asked for (SNI) and must stand in the certificate, if not the host's. */
     public UpstreamTls withServerName(String name) {
-        return new UpstreamTls(context, verified, Optional.of(name));
+        return new UpstreamTls(contexts, verified, Optional.of(name));
     }
 
-    private static SSLContext context(TrustManager[] trust, Optional<ClientIdentity> identity)
+    private static SSLContext context(TrustManager[] trust, Optional<ClientIdentity.Keys> identity)
             throws GeneralSecurityException, IOException {
         var context = SSLContext.getInstance("TLS");
         context.init(identity.isEmpty() ? null : keys(identity.get()), trust, new SecureRandom());
@@ -91,7 +92,7 @@ public final class UpstreamTls {
         return factory.getTrustManagers();
     }
 
-    private static KeyManager[] keys(ClientIdentity identity)
+    private static KeyManager[] keys(ClientIdentity.Keys identity)
             throws GeneralSecurityException, IOException {
         var store = emptyStore();
         store.setKeyEntry(
@@ -119,7 +120,9 @@ public final class UpstreamTls {
         String name = serverName.orElse(host);
         var socket =
                 (SSLSocket)
-                        context.getSocketFactory().createSocket(plain, name, plain.getPort(), true);
+                        contexts.current()
+                                .getSocketFactory()
+                                .createSocket(plain, name, plain.getPort(), true);
         var parameters = socket.getSSLParameters();
         if (verified) {
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -138,6 +141,35 @@ public final class UpstreamTls {
             return List.of(new SNIHostName(name));
         } catch (IllegalArgumentException _) {
             return List.of();
+        }
+    }
+
+    /** Builds a new context for each new certificate: a resumed session would keep the old one. */
+    private static final class Contexts {
+        private final TrustManager[] trust;
+        private final Optional<ClientIdentity> identity;
+        private Optional<ClientIdentity.Keys> keys;
+        private SSLContext context;
+
+        Contexts(TrustManager[] trust, Optional<ClientIdentity> identity)
+                throws GeneralSecurityException, IOException {
+            this.trust = trust;
+            this.identity = identity;
+            this.keys = identity.map(ClientIdentity::keys);
+            this.context = context(trust, keys);
+        }
+
+        synchronized SSLContext current() throws IOException {
+            var latest = identity.map(ClientIdentity::keys);
+            if (!latest.equals(keys)) {
+                try {
+                    context = context(trust, latest);
+                } catch (GeneralSecurityException e) {
+                    throw new IOException("the client certificate cannot be used", e);
+                }
+                keys = latest;
+            }
+            return context;
         }
     }
 

@@ -2,6 +2,8 @@ package io.trireme.deploy.command;
 
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.pki.ExistingCluster;
+import io.trireme.deploy.pki.RecoveryKey;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -9,10 +11,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Makes the authorities and certificates of a cluster of real machines. */
@@ -43,21 +49,63 @@ public final class PkiCommand implements Callable<Integer> {
     @Option(names = "--node", paramLabel = "NAME", description = "a node")
     private List<String> nodes = List.of();
 
+    @Option(
+            names = "--replace-names",
+            description =
+                    "drop the names and addresses that a server's certificates have beyond those given (default: keep them)")
+    private boolean replaceNames;
+
+    @Option(
+            names = "--new-ca",
+            description = "create new CAs in DIR although there are signs of an existing cluster")
+    private boolean newCa;
+
     @Override
     public Integer call() throws IOException {
         if (servers.isEmpty() && nodes.isEmpty()) {
             throw new ConfigException("give at least one --server or --node");
         }
+        boolean fresh = !Files.exists(folder.resolve("ca.crt"));
+        if (fresh && !newCa) {
+            rejectExistingCluster();
+        }
         var pki = ClusterPki.openOrCreate(folder, InstantSource.system().instant());
         for (var server : servers.entrySet()) {
-            pki.issueServer(server.getKey(), List.of(server.getValue().split(",")));
+            pki.issueServer(server.getKey(), List.of(server.getValue().split(",")), replaceNames);
         }
         for (String node : nodes) {
             pki.issueNode(node);
         }
         pki.issueAdmin();
         pki.issueEtcdClient();
-        spec.commandLine().getOut().println("certificates are in " + folder.toAbsolutePath());
+        PrintWriter out = spec.commandLine().getOut();
+        pki.report().forEach(issued -> out.println(issued.line()));
+        out.println("certificates are in " + folder.toAbsolutePath());
+        if (fresh) {
+            spec.commandLine()
+                    .getErr()
+                    .printf(
+                            "WARNING: created NEW CAs in %s. No existing cluster trusts these certificates.%n"
+                                    + "To add to an existing cluster, give --dir the directory that holds its ca.key.%n"
+                                    + "For a new cluster, keep a copy of %s off the servers: a restore needs it.%n",
+                            folder.toAbsolutePath(), RecoveryKey.FILE_NAME);
+        }
         return 0;
+    }
+
+    private void rejectExistingCluster() throws IOException {
+        var elsewhere = new ArrayList<Path>();
+        for (Path above = Path.of("").toAbsolutePath().getParent();
+                above != null;
+                above = above.getParent()) {
+            elsewhere.add(above);
+        }
+        elsewhere.add(Path.of(System.getProperty("trireme.home", ".")).toAbsolutePath());
+        Optional<Path> sign = ExistingCluster.find(folder, elsewhere, Path.of("/etc/trireme/pki"));
+        if (sign.isPresent()) {
+            throw new ConfigException(
+                    "%s has no ca.crt, but %s belongs to an existing cluster; give --dir the directory with that cluster's CAs, or create another cluster with --new-ca"
+                            .formatted(folder.toAbsolutePath(), sign.get()));
+        }
     }
 }

@@ -42,6 +42,18 @@ final class RunningCluster {
         return LocalCluster.require(options.place());
     }
 
+    /** The configuration that was named, or those of all servers of the local cluster. */
+    List<ServerConfig> serversHere() throws IOException {
+        Optional<ServerConfig> server = server();
+        if (server.isPresent()) {
+            return List.of(server.get());
+        }
+        LocalCluster local = local();
+        return local.layout().servers().stream()
+                .map(one -> local.configuration(one.name()))
+                .toList();
+    }
+
     EtcdDoors doors() throws IOException {
         Optional<ServerConfig> server = server();
         return server.isPresent() ? EtcdDoors.of(server.get()) : EtcdDoors.of(local());

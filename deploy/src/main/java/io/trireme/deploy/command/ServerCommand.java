@@ -5,6 +5,7 @@ import io.trireme.deploy.ControlPlane;
 import io.trireme.deploy.HeapWatch;
 import io.trireme.deploy.RoleStoppedException;
 import io.trireme.deploy.TokenSigning;
+import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
@@ -78,6 +79,7 @@ public final class ServerCommand implements Callable<Integer> {
                     "the token-file " + config.tokenFile().get() + " cannot be read");
         }
         Instant now = InstantSource.system().instant();
+        CertificateRotation.renewDue(config, now);
         for (var shown : config.certificates()) {
             CertificateCheck.require(shown.authority(), shown.certificate(), shown.key(), now);
         }

@@ -1,5 +1,7 @@
 package io.trireme.deploy.pki;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.trireme.deploy.config.ConfigException;
 
 import org.bouncycastle.asn1.DEROctetString;
@@ -36,7 +38,9 @@ import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Date;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,9 +54,9 @@ import java.util.stream.Collectors;
  */
 public final class CertificateAuthority {
     private static final int RSA_BITS = 2048;
-    private static final Duration CLOCK_SKEW_MAX = Duration.ofHours(1);
+    static final Duration CLOCK_SKEW_MAX = Duration.ofHours(1);
     private static final Duration AUTHORITY_LIFETIME = Duration.ofDays(3650);
-    private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(365);
+    static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(365);
 
     /** A certificate is made anew when it has less than this left. */
     public static final Duration RENEWAL_LEAD = Duration.ofDays(30);
@@ -133,54 +137,80 @@ public final class CertificateAuthority {
     }
 
     /**
-     * Makes {@code FILE.crt} and {@code FILE.key}, unless a pair is there that serves for another
-     * while: of this authority, for the same subject and addresses, not near its end.
+     * Creates {@code FILE.crt} and {@code FILE.key}, unless a pair exists that is still good:
+     * signed by this CA, for the same subject, with all addresses and not about to expire. A new
+     * certificate keeps the names of the old one.
      */
-    public void issue(Path folder, String file, Subject subject, Instant now) throws IOException {
-        issue(folder, file, subject, now, CertificateAuthority::newKeyPair);
+    public Issued issue(Path folder, String file, Subject subject, Instant now) throws IOException {
+        return issue(
+                CertificateFiles.of(folder, file),
+                subject,
+                true,
+                now,
+                CertificateAuthority::newKeyPair);
     }
 
-    /** As {@link #issue}, with an RSA key, which clients read that know no other. */
-    public void issueRsa(Path folder, String file, Subject subject, Instant now)
-            throws IOException {
-        issue(folder, file, subject, now, CertificateAuthority::newRsaKeyPair);
+    /** As {@link #issue}, but the certificate has the subject's addresses and no others. */
+    Issued issueExactly(Path folder, String file, Subject subject, Instant now) throws IOException {
+        return issue(
+                CertificateFiles.of(folder, file),
+                subject,
+                false,
+                now,
+                CertificateAuthority::newKeyPair);
     }
 
-    private void issue(
-            Path folder, String file, Subject subject, Instant now, Supplier<KeyPair> keys)
+    /** As {@link #issue}, with an RSA key, for clients that read no other kind. */
+    public Issued issueRsa(Path folder, String file, Subject subject, Instant now)
             throws IOException {
-        Path certificateFile = folder.resolve(file + ".crt");
-        Path keyFile = folder.resolve(file + ".key");
-        if (Files.exists(certificateFile)
-                && Files.exists(keyFile)
-                && serves(
-                        PemFiles.readCertificate(certificateFile),
-                        PemFiles.readPrivateKey(keyFile),
-                        subject,
-                        now)) {
-            return;
+        return issue(
+                CertificateFiles.of(folder, file),
+                subject,
+                true,
+                now,
+                CertificateAuthority::newRsaKeyPair);
+    }
+
+    private Issued issue(
+            CertificateFiles files,
+            Subject subject,
+            boolean keepNames,
+            Instant now,
+            Supplier<KeyPair> keys)
+            throws IOException {
+        files.recover();
+        var names = new LinkedHashSet<String>();
+        subject.addresses().forEach(address -> names.add(canonical(address)));
+        var action = Issued.Action.CREATED;
+        if (files.exist()) {
+            var old = PemFiles.readCertificate(files.certificate());
+            if (keepNames && isOf(old, subject)) {
+                names.addAll(addressesOf(old));
+            }
+            if (isOf(old, subject)
+                    && addressesOf(old).equals(names)
+                    && isUsable(old, PemFiles.readPrivateKey(files.key()), now)) {
+                return Issued.of(files.certificate(), Issued.Action.KEPT, old);
+            }
+            action = Issued.Action.RENEWED;
         }
         var pair = keys.get();
-        var issued = sign(subject, pair, now);
-        PemFiles.write(keyFile, PemFiles.privateKey(pair.getPrivate()), true);
-        PemFiles.write(certificateFile, PemFiles.certificate(issued), false);
+        var named =
+                new Subject(
+                        subject.commonName(),
+                        subject.organizations(),
+                        List.copyOf(names),
+                        subject.server(),
+                        subject.client());
+        var issued = sign(named, pair, now);
+        files.replace(List.of(issued), pair.getPrivate());
+        return Issued.of(files.certificate(), action, issued);
     }
 
-    private boolean serves(
-            X509Certificate issued, PrivateKey issuedKey, Subject subject, Instant now) {
-        try {
-            issued.verify(certificate.getPublicKey());
-            return PemFiles.belongTogether(issued, issuedKey)
-                    && issued.getNotAfter().toInstant().isAfter(now.plus(RENEWAL_LEAD))
-                    && isOf(issued, subject)
-                    && addressesOf(issued)
-                            .containsAll(
-                                    subject.addresses().stream()
-                                            .map(CertificateAuthority::canonical)
-                                            .toList());
-        } catch (GeneralSecurityException _) {
-            return false;
-        }
+    private boolean isUsable(X509Certificate issued, PrivateKey issuedKey, Instant now) {
+        return CertificateCheck.isSignedBy(issued, certificate)
+                && PemFiles.belongTogether(issued, issuedKey)
+                && issued.getNotAfter().toInstant().isAfter(now.plus(RENEWAL_LEAD));
     }
 
     private static boolean isOf(X509Certificate issued, Subject subject) {
@@ -188,13 +218,25 @@ public final class CertificateAuthority {
                 .equals(nameOf(subject));
     }
 
-    static Set<String> addressesOf(X509Certificate issued) throws CertificateParsingException {
-        var names = issued.getSubjectAlternativeNames();
-        return names == null
-                ? Set.of()
-                : names.stream()
-                        .map(name -> canonical(String.valueOf(name.get(1))))
-                        .collect(Collectors.toSet());
+    /** The DNS names and IP addresses of a certificate, in its order. */
+    static Set<String> addressesOf(X509Certificate issued) {
+        Collection<List<?>> names;
+        try {
+            names = requireNonNullElse(issued.getSubjectAlternativeNames(), List.of());
+        } catch (CertificateParsingException e) {
+            throw new ConfigException(
+                    "the names of the certificate "
+                            + issued.getSubjectX500Principal()
+                            + " cannot be read",
+                    e);
+        }
+        return names.stream()
+                .filter(
+                        name ->
+                                name.get(0).equals(GeneralName.dNSName)
+                                        || name.get(0).equals(GeneralName.iPAddress))
+                .map(name -> canonical(String.valueOf(name.get(1))))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     private static CertificateAuthority create(String commonName, Instant now) {
@@ -299,7 +341,7 @@ public final class CertificateAuthority {
                         .toArray(GeneralName[]::new));
     }
 
-    private static GeneralName alternativeName(String address) {
+    static GeneralName alternativeName(String address) {
         return findIp(address)
                 .map(
                         ip ->
@@ -311,7 +353,7 @@ public final class CertificateAuthority {
     /**
      * One text for each IPv6 address: the JDK writes those of a certificate as nobody else does.
      */
-    private static String canonical(String address) {
+    static String canonical(String address) {
         return findIp(address).map(InetAddress::getHostAddress).orElse(address);
     }
 
@@ -331,7 +373,7 @@ public final class CertificateAuthority {
         }
     }
 
-    private static KeyPair newKeyPair() {
+    static KeyPair newKeyPair() {
         try {
             var generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);

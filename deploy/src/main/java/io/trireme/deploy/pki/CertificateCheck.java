@@ -61,7 +61,7 @@ public final class CertificateCheck {
         }
     }
 
-    private static boolean isSignedBy(X509Certificate certificate, X509Certificate authority) {
+    static boolean isSignedBy(X509Certificate certificate, X509Certificate authority) {
         try {
             certificate.verify(authority.getPublicKey());
             return true;

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -48,14 +49,28 @@ public final class ClusterPki {
     private final CertificateAuthority etcdCa;
     private final CertificateAuthority frontProxyCa;
     private final Instant now;
+    private final List<Issued> report = new ArrayList<>();
 
     private ClusterPki(Path folder, Instant now) throws IOException {
         this.folder = folder;
-        this.ca = CertificateAuthority.openOrCreate(folder, "ca", now);
-        this.raftCa = CertificateAuthority.openOrCreate(folder, "raft-ca", now);
-        this.etcdCa = CertificateAuthority.openOrCreate(folder, "etcd-ca", now);
-        this.frontProxyCa = CertificateAuthority.openOrCreate(folder, "front-proxy-ca", now);
         this.now = now;
+        this.ca = openCa("ca");
+        this.raftCa = openCa("raft-ca");
+        this.etcdCa = openCa("etcd-ca");
+        this.frontProxyCa = openCa("front-proxy-ca");
+    }
+
+    private CertificateAuthority openCa(String name) throws IOException {
+        Path file = folder.resolve(name + ".crt");
+        var action = Files.exists(file) ? Issued.Action.KEPT : Issued.Action.CREATED;
+        var opened = CertificateAuthority.openOrCreate(folder, name, now);
+        report.add(Issued.of(file, action, opened.certificate()));
+        return opened;
+    }
+
+    /** The CAs and certificates that this instance has created, renewed or kept, in order. */
+    public List<Issued> report() {
+        return List.copyOf(report);
     }
 
     public static ClusterPki openOrCreate(Path folder, Instant now) throws IOException {
@@ -93,23 +108,42 @@ public final class ClusterPki {
      *     the Service range
      */
     public void issueServer(String name, List<String> addresses) throws IOException {
+        issueServer(name, addresses, false);
+    }
+
+    /**
+     * As {@link #issueServer(String, List)}; with {@code replaceNames}, earlier addresses are
+     * dropped.
+     */
+    public void issueServer(String name, List<String> addresses, boolean replaceNames)
+            throws IOException {
         makeTokenKey();
-        ca.issue(
-                folder,
-                name + "-apiserver",
+        var api =
                 new Subject(
-                        "kube-apiserver", List.of(), names(SERVICE_NAMES, addresses), true, false),
-                now);
+                        "kube-apiserver", List.of(), names(SERVICE_NAMES, addresses), true, false);
         List<String> memberNames = names(List.of(name), addresses);
-        raftCa.issue(
-                folder, name + "-raft", new Subject(name, List.of(), memberNames, true, true), now);
-        etcdCa.issue(
-                folder,
+        issue(ca, name + "-apiserver", api, replaceNames);
+        issue(
+                raftCa,
+                name + "-raft",
+                new Subject(name, List.of(), memberNames, true, true),
+                replaceNames);
+        issue(
+                etcdCa,
                 name + "-etcd",
                 new Subject(name, List.of(), memberNames, true, false),
-                now);
-        ca.issue(folder, name + "-kubelet-client", Subject.client(KUBELET_CLIENT), now);
-        frontProxyCa.issue(folder, name + "-front-proxy", Subject.client(FRONT_PROXY_CLIENT), now);
+                replaceNames);
+        issue(ca, name + "-kubelet-client", Subject.client(KUBELET_CLIENT), false);
+        issue(frontProxyCa, name + "-front-proxy", Subject.client(FRONT_PROXY_CLIENT), false);
+    }
+
+    private void issue(
+            CertificateAuthority issuer, String file, Subject subject, boolean replaceNames)
+            throws IOException {
+        report.add(
+                replaceNames
+                        ? issuer.issueExactly(folder, file, subject, now)
+                        : issuer.issue(folder, file, subject, now));
     }
 
     private static List<String> names(List<String> own, List<String> addresses) {
@@ -158,7 +192,7 @@ public final class ClusterPki {
      * the whole store there, whatever users and roles say.
      */
     public ClientFiles issueEtcdClient() throws IOException {
-        etcdCa.issue(folder, ETCD_CLIENT, Subject.client("operator", OPERATORS), now);
+        issue(etcdCa, ETCD_CLIENT, Subject.client("operator", OPERATORS), false);
         return etcdClient(folder);
     }
 
@@ -172,7 +206,8 @@ public final class ClusterPki {
      * the fabric8 client takes every key of a kubeconfig for RSA.
      */
     public ClientFiles issueAdmin() throws IOException {
-        ca.issueRsa(folder, "admin", Subject.client("kubernetes-admin", OPERATORS), now);
+        report.add(
+                ca.issueRsa(folder, "admin", Subject.client("kubernetes-admin", OPERATORS), now));
         return admin(folder);
     }
 
@@ -194,7 +229,7 @@ public final class ClusterPki {
     }
 
     private ClientFiles issueClient(String file, Subject subject) throws IOException {
-        ca.issue(folder, file, subject, now);
+        issue(ca, file, subject, false);
         return clientFiles(folder, "ca", file);
     }
 

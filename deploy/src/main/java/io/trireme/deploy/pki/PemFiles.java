@@ -12,14 +12,13 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.Function;
 
 /** Certificates and keys as PEM files. */
@@ -46,7 +45,11 @@ final class PemFiles {
      * @throws ConfigException if the file is no certificate in PEM
      */
     static X509Certificate readCertificate(Path file) throws IOException {
-        return read(file, Pem::certificates).getFirst();
+        return readCertificates(file).getFirst();
+    }
+
+    static List<X509Certificate> readCertificates(Path file) throws IOException {
+        return read(file, Pem::certificates);
     }
 
     /**
@@ -96,14 +99,7 @@ final class PemFiles {
 
     /** Writes a file whole or not at all; a secret one is readable by its owner only. */
     static void write(Path file, String pem, boolean secret) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(temporary);
-        Files.createFile(
-                temporary,
-                PosixFilePermissions.asFileAttribute(
-                        PosixFilePermissions.fromString(secret ? "rw-------" : "rw-r--r--")));
-        Files.writeString(temporary, pem);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.write(file, pem.getBytes(StandardCharsets.UTF_8), secret);
     }
 
     private static String block(String type, byte[] content) {

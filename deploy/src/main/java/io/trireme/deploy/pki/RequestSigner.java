@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.cert.CertificateParsingException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
@@ -88,7 +87,7 @@ public final class RequestSigner implements CertificateSigner {
             for (Path file : files) {
                 try {
                     hosts.addAll(CertificateAuthority.addressesOf(PemFiles.readCertificate(file)));
-                } catch (CertificateParsingException | ConfigException | IOException e) {
+                } catch (ConfigException | IOException e) {
                     // It is another server's file, whose damage must not stop this server.
                     log.atWarn()
                             .addKeyValue("file", file)

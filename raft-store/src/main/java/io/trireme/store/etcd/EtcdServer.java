@@ -7,6 +7,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.trireme.store.Store;
 
 import org.slf4j.Logger;
@@ -14,11 +15,15 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.SSLException;
 
 /**
  * One member's door for etcd's clients. The store is the caller's, to open before and close after.
@@ -36,13 +41,16 @@ public final class EtcdServer implements AutoCloseable {
     private final LongRunningCalls lasting;
     private final RequireLeaderMonitor vigil;
     private final CallMetrics metrics;
+    private final ReplaceableSslContext tls;
 
     private EtcdServer(
             Server server,
             ExecutorService calls,
             LongRunningCalls lasting,
             RequireLeaderMonitor vigil,
-            CallMetrics metrics) {
+            CallMetrics metrics,
+            ReplaceableSslContext tls) {
+        this.tls = tls;
         this.server = server;
         this.calls = calls;
         this.lasting = lasting;
@@ -64,9 +72,10 @@ public final class EtcdServer implements AutoCloseable {
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofVirtual().name("etcd-call-", 0).factory());
         try {
+            var tls = new ReplaceableSslContext(sslContext(config.tls()));
             NettyServerBuilder builder =
                     NettyServerBuilder.forAddress(config.bind())
-                            .sslContext(sslContext(config.tls()))
+                            .sslContext(tls)
                             .executor(calls)
                             // A window that adapts itself is measured by a ping for nearly each
                             // call.
@@ -85,7 +94,7 @@ public final class EtcdServer implements AutoCloseable {
                     .addKeyValue("address", server.getListenSockets())
                     .log("etcd API listening");
             var vigil = RequireLeaderMonitor.start(store, door.lastingCalls()::leaderLost);
-            return new EtcdServer(server, calls, door.lastingCalls(), vigil, metrics);
+            return new EtcdServer(server, calls, door.lastingCalls(), vigil, metrics, tls);
         } catch (IOException e) {
             calls.close();
             IOException why = cause(e);
@@ -105,6 +114,21 @@ public final class EtcdServer implements AutoCloseable {
                 .trustManager(tls.authority().toFile())
                 .clientAuth(ClientAuth.REQUIRE)
                 .build();
+    }
+
+    /**
+     * Uses another certificate and other client CAs for new connections. Established ones stay
+     * open.
+     *
+     * @throws SSLException if they cannot be used; the previous ones stay in use
+     */
+    public void reloadTls(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> cas)
+            throws SSLException {
+        tls.replace(
+                GrpcSslContexts.configure(SslContextBuilder.forServer(key, chain))
+                        .trustManager(cas)
+                        .clientAuth(ClientAuth.REQUIRE)
+                        .build());
     }
 
     /** Where it listens. */

@@ -28,6 +28,7 @@ import io.trireme.store.ratis.rpc.RaftSettings;
 import io.trireme.store.ratis.rpc.RpcParts;
 import io.trireme.store.ratis.statemachine.StoreStateMachine;
 import io.trireme.store.ratis.transport.PeerClient;
+import io.trireme.store.ratis.transport.PeerTls;
 
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -180,6 +181,10 @@ final class RaftMember implements AutoCloseable {
         } catch (IOException e) {
             throw StartFailure.explain(start.config(), start.folder(), e);
         }
+    }
+
+    PeerTls tls() {
+        return peers.tls();
     }
 
     Leadership leadership() {

@@ -58,12 +58,16 @@ import io.trireme.store.watch.WatchHub;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+
+import javax.net.ssl.SSLException;
 
 /** One member of a store that is replicated by Raft. */
 public final class RatisStore implements Store {
@@ -351,6 +355,16 @@ public final class RatisStore implements Store {
                 own.sizeBytes(),
                 serving.findSentence(),
                 serving.isClosed());
+    }
+
+    /**
+     * Uses another peer certificate and other CAs for new connections. Established ones stay open.
+     *
+     * @throws SSLException if they cannot be used; the previous ones stay in use
+     */
+    public void reloadTls(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> cas)
+            throws SSLException {
+        member.tls().reload(chain, key, cas);
     }
 
     /** What this member counts; {@link #status} holds the rest of what etcd has names for. */

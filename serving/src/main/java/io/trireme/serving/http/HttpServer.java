@@ -29,9 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -98,7 +100,7 @@ public final class HttpServer implements AutoCloseable {
             FailureReplies failures,
             InstantSource clock,
             MetricRegistry metrics) {
-        var tls = Optional.of(ServerTls.of(config.tls()));
+        var tls = new ReplaceableTls(ServerTls.of(config.tls()));
         var eventLoops =
                 new MultiThreadIoEventLoopGroup(
                         IO_THREADS,
@@ -107,8 +109,7 @@ public final class HttpServer implements AutoCloseable {
                                 ? EpollIoHandler.newFactory()
                                 : NioIoHandler.newFactory());
         var listener =
-                new HttpListener(
-                        "apiserver", config.address(), config.limits(), () -> tls, eventLoops);
+                new HttpListener("apiserver", config.address(), config.limits(), tls, eventLoops);
         return new HttpServer(listener, true, parts(listener, handler, failures, clock), metrics)
                 .start();
     }
@@ -195,6 +196,19 @@ public final class HttpServer implements AutoCloseable {
     /** Where the server listens, with the real port. */
     public InetSocketAddress address() {
         return (InetSocketAddress) listener.localAddress();
+    }
+
+    /**
+     * Presents another certificate on new connections.
+     *
+     * @param cas the client CAs that the handshake names
+     * @throws IllegalArgumentException the certificate or the key cannot be used
+     */
+    public void reloadTls(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> cas) {
+        if (!(config.tls() instanceof ReplaceableTls tls)) {
+            throw new IllegalStateException("this listener's owner supplies its certificate");
+        }
+        tls.replace(ServerTls.ofNative(chain, key, cas));
     }
 
     private void accept(Channel channel) {

@@ -1,7 +1,5 @@
 package io.trireme.serving.http;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -15,17 +13,14 @@ import io.trireme.api.pem.Pem;
 import io.trireme.apiserver.http.HttpServerConfig.TlsFiles;
 import io.trireme.apiserver.http.ServerStartException;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 
 import javax.net.ssl.SSLEngine;
@@ -76,18 +71,27 @@ public final class ServerTls {
         }
     }
 
-    /** For the life of the process. It uses BoringSSL if its library loads. */
-    static ServerTls of(TlsFiles files) {
+    /** Uses BoringSSL if its library loads; the owner releases the context. */
+    static ServerTls ofNative(
+            List<X509Certificate> chain, PrivateKey key, List<X509Certificate> clientCas) {
         var provider = OpenSsl.isAvailable() ? SslProvider.OPENSSL_REFCNT : SslProvider.JDK;
         try {
-            var builder =
-                    SslContextBuilder.forServer(
-                            new ByteArrayInputStream(chain(files)),
-                            new ByteArrayInputStream(Files.readAllBytes(files.key())));
             return new ServerTls(
-                    builder.sslProvider(provider),
+                    SslContextBuilder.forServer(key, withCa(chain, clientCas))
+                            .sslProvider(provider),
+                    clientCas);
+        } catch (SSLException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    static ServerTls of(TlsFiles files) {
+        try {
+            return ofNative(
+                    Pem.certificates(Files.readAllBytes(files.certificate())),
+                    Pem.privateKey(Files.readAllBytes(files.key())),
                     files.clientCa().map(ServerTls::certificates).orElse(List.of()));
-        } catch (IOException | CertificateException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException e) {
             throw new ServerStartException(
                     "cannot use the serving certificate "
                             + files.certificate()
@@ -100,22 +104,17 @@ public final class ServerTls {
     }
 
     /**
-     * The serving chain as PEM, followed by the client CA if that has signed it. A joining node
-     * finds the cluster CA there and compares it with its pinned hash.
+     * The serving chain, followed by the client CA if that has signed it. A joining node finds the
+     * cluster CA there and compares it with its pinned hash.
      */
-    private static byte[] chain(TlsFiles files) throws IOException, CertificateException {
-        var chain = new ArrayList<>(Pem.certificates(Files.readAllBytes(files.certificate())));
-        files.clientCa().map(ServerTls::certificates).orElse(List.of()).stream()
-                .filter(ca -> !chain.contains(ca) && isSignedBy(chain.getLast(), ca))
+    private static List<X509Certificate> withCa(
+            List<X509Certificate> serving, List<X509Certificate> clientCas) {
+        var chain = new ArrayList<>(serving);
+        clientCas.stream()
+                .filter(ca -> !serving.contains(ca) && isSignedBy(serving.getLast(), ca))
                 .findFirst()
                 .ifPresent(chain::add);
-        var pem = new StringBuilder();
-        for (var certificate : chain) {
-            pem.append("-----BEGIN CERTIFICATE-----\n")
-                    .append(Base64.getMimeEncoder().encodeToString(certificate.getEncoded()))
-                    .append("\n-----END CERTIFICATE-----\n");
-        }
-        return pem.toString().getBytes(US_ASCII);
+        return chain;
     }
 
     private static boolean isSignedBy(X509Certificate certificate, X509Certificate ca) {

@@ -51,6 +51,11 @@ public final class PeerClient implements AutoCloseable {
         return Deadlines.limit(reply, limit.toNanos());
     }
 
+    /** The member's TLS settings, which its listener shares. */
+    public PeerTls tls() {
+        return tls;
+    }
+
     /**
      * As {@link #begin}, and waits for the answer.
      *

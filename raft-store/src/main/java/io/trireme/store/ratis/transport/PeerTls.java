@@ -8,6 +8,9 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
 
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -22,7 +25,7 @@ public final class PeerTls {
     /** Agreed on in the handshake (RFC 7301), so that another protocol is refused there. */
     private static final String PROTOCOL = "trireme-raft/1";
 
-    private final SSLSocketFactory sockets;
+    private volatile SSLSocketFactory sockets;
 
     private PeerTls(SSLSocketFactory sockets) {
         this.sockets = sockets;
@@ -33,17 +36,26 @@ public final class PeerTls {
      */
     public static PeerTls read(StoreTls files) throws SSLException {
         try {
-            var context =
-                    (JdkSslContext)
+            return new PeerTls(
+                    sockets(
                             SslContextBuilder.forServer(
                                             files.certificate().toFile(), files.key().toFile())
-                                    .trustManager(files.authority().toFile())
-                                    .sslProvider(SslProvider.JDK)
-                                    .build();
-            return new PeerTls(context.context().getSocketFactory());
+                                    .trustManager(files.authority().toFile())));
         } catch (IllegalArgumentException e) {
             throw new SSLException(e.getMessage(), e);
         }
+    }
+
+    /** Uses another certificate and other CAs for new connections, in both directions. */
+    public void reload(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> cas)
+            throws SSLException {
+        sockets = sockets(SslContextBuilder.forServer(key, chain).trustManager(cas));
+    }
+
+    private static SSLSocketFactory sockets(SslContextBuilder builder) throws SSLException {
+        return ((JdkSslContext) builder.sslProvider(SslProvider.JDK).build())
+                .context()
+                .getSocketFactory();
     }
 
     SSLSocket handshakeAsClient(Socket socket, String host) throws IOException {

@@ -1,0 +1,129 @@
+package io.trireme.deploy.certificates;
+
+import io.trireme.apiserver.metrics.MetricSource;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.CertificateRenewal;
+import io.trireme.deploy.pki.Issued;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** Renews a server's certificates when they are due, and loads files that have changed. */
+public final class CertificateRotation implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(CertificateRotation.class);
+    private static final Duration POLL = Duration.ofSeconds(5);
+    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
+
+    /** Polls between two checks for renewal and expiry: an hour and a day. */
+    private static final int RENEWAL_POLLS = 720;
+
+    private static final int WARNING_POLLS = 24 * RENEWAL_POLLS;
+
+    private final ServerConfig config;
+    private final InstantSource clock;
+    private final CertificateExpiry expiry = new CertificateExpiry();
+    private final List<LoadedCertificate> loaded = new ArrayList<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread thread =
+            Thread.ofVirtual().name("certificate-rotation").unstarted(this::run);
+
+    private CertificateRotation(ServerConfig config, InstantSource clock) {
+        this.config = config;
+        this.clock = clock;
+    }
+
+    /** Reads the files. Call it before the listeners read them, so that no change is missed. */
+    public static CertificateRotation open(ServerConfig config, InstantSource clock)
+            throws IOException {
+        var rotation = new CertificateRotation(config, clock);
+        for (var files : config.certificates()) {
+            // The API server's authenticators and the ConfigMaps that publish these CAs read them
+            // once.
+            boolean reloadsCas =
+                    !List.of(config.clientCa(), config.frontProxyCa()).contains(files.authority());
+            rotation.loaded.add(LoadedCertificate.read(files, reloadsCas, rotation.expiry));
+        }
+        return rotation;
+    }
+
+    /**
+     * Finishes interrupted replacements and renews what is due and can be renewed here. A failure
+     * is logged: the certificate in use may be valid for months.
+     */
+    public static void renewDue(ServerConfig config, Instant now) {
+        for (var renewal : CertificateRenewal.of(config)) {
+            try {
+                renewal.files().recover();
+                if (renewal.isDue(now) && renewal.findObstacle().isEmpty()) {
+                    Issued issued = renewal.renew(List.of(), now);
+                    log.atInfo()
+                            .addKeyValue("file", issued.file())
+                            .addKeyValue("expires", issued.expires())
+                            .log("certificate renewed");
+                }
+            } catch (IOException | RuntimeException e) {
+                log.atWarn()
+                        .addKeyValue("file", renewal.files().certificate())
+                        .addKeyValue("reason", e)
+                        .log("certificate renewal failed");
+            }
+        }
+    }
+
+    /** Registers the user of a certificate, before {@link #start}. */
+    public void onChange(Path certificate, LoadedCertificate.Listener listener) {
+        loaded.stream().filter(one -> one.isOf(certificate)).forEach(one -> one.listen(listener));
+    }
+
+    public MetricSource metrics() {
+        return expiry;
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    /** Loads the files that have changed. */
+    void reload() {
+        loaded.forEach(one -> one.reload(clock.instant()));
+    }
+
+    private void run() {
+        try {
+            long polls = 0;
+            do {
+                if (polls % RENEWAL_POLLS == 0) {
+                    renewDue(config, clock.instant());
+                }
+                reload();
+                if (polls++ % WARNING_POLLS == 0) {
+                    expiry.warn(clock.instant());
+                }
+            } while (!closed.await(POLL.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            log.atWarn().setCause(e).log("certificate rotation was interrupted");
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        try {
+            if (thread.isAlive()) {
+                thread.join(CLOSE_LIMIT);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.trireme.deploy.certificates;
+
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.Credential;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One certificate in use, and the files from which it is reloaded. Used by one thread. */
+public final class LoadedCertificate {
+    private static final Logger log = LoggerFactory.getLogger(LoadedCertificate.class);
+
+    /** A listener or client that presents the certificate. */
+    public interface Listener {
+        /** Uses the credential for new connections, or throws and keeps the previous one. */
+        void use(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> cas)
+                throws IOException;
+    }
+
+    private final ServerConfig.Shown files;
+    private final boolean reloadsCas;
+    private final CertificateExpiry expiry;
+    private final List<Listener> listeners = new ArrayList<>();
+    private Credential inUse;
+
+    /** The files' content at the last successful reload. Its CAs may not be in use. */
+    private Credential accepted;
+
+    /** The reason that was logged last, so that each is logged once. */
+    private String rejection = "";
+
+    private LoadedCertificate(
+            ServerConfig.Shown files,
+            boolean reloadsCas,
+            CertificateExpiry expiry,
+            Credential first) {
+        this.files = files;
+        this.reloadsCas = reloadsCas;
+        this.expiry = expiry;
+        this.inUse = first;
+        this.accepted = first;
+    }
+
+    static LoadedCertificate read(
+            ServerConfig.Shown files, boolean reloadsCas, CertificateExpiry expiry)
+            throws IOException {
+        var loaded = new LoadedCertificate(files, reloadsCas, expiry, Credential.read(files));
+        loaded.publishExpiry();
+        return loaded;
+    }
+
+    boolean isOf(Path certificate) {
+        return files.certificate().equals(certificate);
+    }
+
+    void listen(Listener listener) {
+        listeners.add(listener);
+    }
+
+    void reload(Instant now) {
+        try {
+            var found = Credential.read(files);
+            if (!found.equals(accepted)) {
+                accept(found, now);
+            }
+            rejection = "";
+        } catch (IOException | RuntimeException e) {
+            String reason = e instanceof ConfigException ? e.getMessage() : e.toString();
+            if (!reason.equals(rejection)) {
+                rejection = reason;
+                log.atWarn()
+                        .addKeyValue("file", files.certificate())
+                        .addKeyValue("reason", reason)
+                        .log(
+                                "changed certificate files rejected; the previous certificate stays in use");
+            }
+        }
+    }
+
+    private void accept(Credential found, Instant now) throws IOException {
+        var next = reloadsCas ? found : new Credential(found.chain(), found.key(), inUse.cas());
+        if (!next.equals(inUse)) {
+            next.requireReplaces(inUse, now);
+            for (Listener listener : listeners) {
+                listener.use(next.chain(), next.key(), next.cas());
+            }
+            inUse = next;
+            publishExpiry();
+            log.atInfo()
+                    .addKeyValue("file", files.certificate())
+                    .addKeyValue("expires", next.chain().getFirst().getNotAfter().toInstant())
+                    .log("certificate reloaded");
+        }
+        if (!found.cas().equals(inUse.cas())) {
+            log.atWarn()
+                    .addKeyValue("file", files.authority())
+                    .log("CA bundle changed; restart the server to use it");
+        }
+        accepted = found;
+    }
+
+    private void publishExpiry() {
+        expiry.set(files.certificate(), inUse.chain());
+        expiry.set(files.authority(), inUse.cas());
+    }
+}

@@ -1,0 +1,32 @@
+package io.trireme.deploy.command;
+
+import picocli.CommandLine.Option;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.PrintWriter;
+
+/** The option {@code -o} of a command that reports something. */
+final class ReportFormat {
+    /** The option's values. */
+    enum Format {
+        table,
+        json
+    }
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
+    private Format format = Format.table;
+
+    boolean isJson() {
+        return format == Format.json;
+    }
+
+    void print(PrintWriter out, Object report) {
+        out.println(
+                JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(report));
+        out.flush();
+    }
+}

@@ -1,0 +1,93 @@
+package io.trireme.deploy.pki;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+
+/**
+ * A certificate's file and its key's. Two files cannot be replaced atomically, so the certificate
+ * is staged as {@code NAME.crt.next}, then the key is replaced, then the staged file is renamed.
+ * After a crash between the steps {@link #recover} finishes or discards the replacement.
+ */
+public record CertificateFiles(Path certificate, Path key) {
+    /** A file lock excludes other processes only. */
+    private static final ReentrantLock PROCESS_LOCK = new ReentrantLock();
+
+    /** {@code NAME.crt} and {@code NAME.key}. */
+    public static CertificateFiles of(Path directory, String name) {
+        return new CertificateFiles(
+                directory.resolve(name + ".crt"), directory.resolve(name + ".key"));
+    }
+
+    boolean exist() {
+        return Files.exists(certificate) && Files.exists(key);
+    }
+
+    Path staged() {
+        return certificate.resolveSibling(certificate.getFileName() + ".next");
+    }
+
+    void replace(List<X509Certificate> chain, PrivateKey newKey) throws IOException {
+        try (var _ = lock()) {
+            finish();
+            PemFiles.write(
+                    staged(),
+                    chain.stream().map(PemFiles::certificate).collect(Collectors.joining()),
+                    false);
+            PemFiles.write(key, PemFiles.privateKey(newKey), true);
+            DurableFile.rename(staged(), certificate);
+        }
+    }
+
+    /** Finishes or discards a replacement that was interrupted. */
+    public void recover() throws IOException {
+        if (Files.exists(staged())) {
+            try (var _ = lock()) {
+                finish();
+            }
+        }
+    }
+
+    private void finish() throws IOException {
+        if (Files.exists(staged())
+                && Files.exists(key)
+                && PemFiles.belongTogether(
+                        PemFiles.readCertificate(staged()), PemFiles.readPrivateKey(key))) {
+            DurableFile.rename(staged(), certificate);
+        }
+        Files.deleteIfExists(staged());
+    }
+
+    /** Servers of a local cluster and commands share one directory. */
+    private Closeable lock() throws IOException {
+        Path file = certificate.toAbsolutePath().resolveSibling(".lock");
+        PROCESS_LOCK.lock();
+        FileChannel channel = null;
+        try {
+            channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            DurableFile.copyOwner(file.getParent(), file);
+            channel.lock();
+        } catch (IOException | RuntimeException e) {
+            unlock(channel);
+            throw e;
+        }
+        FileChannel locked = channel;
+        return () -> unlock(locked);
+    }
+
+    private static void unlock(FileChannel channel) throws IOException {
+        try (channel) {
+            // Closing the channel releases the file lock.
+        } finally {
+            PROCESS_LOCK.unlock();
+        }
+    }
+}

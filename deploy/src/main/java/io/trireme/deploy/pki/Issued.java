@@ -1,0 +1,59 @@
+package io.trireme.deploy.pki;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The result of a request for a CA or a certificate.
+ *
+ * @param names the DNS names and IP addresses of a server's certificate
+ */
+public record Issued(
+        Path file, Action action, String subject, List<String> names, Instant expires) {
+    /** The change to the file. */
+    public enum Action {
+        CREATED,
+        RENEWED,
+        KEPT;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Describes the first certificate of a file that is left as it is. */
+    public static Issued read(Path file) throws IOException {
+        return of(file, Action.KEPT, PemFiles.readCertificate(file));
+    }
+
+    static Issued of(Path file, Action action, X509Certificate certificate) {
+        return new Issued(
+                file,
+                action,
+                certificate.getSubjectX500Principal().getName(),
+                List.copyOf(CertificateAuthority.addressesOf(certificate)),
+                certificate.getNotAfter().toInstant());
+    }
+
+    /** Whether the certificate is valid for a DNS name or IP address. */
+    public boolean covers(String host) {
+        return names.contains(CertificateAuthority.canonical(host));
+    }
+
+    /** One line for the operator. */
+    public String line() {
+        return "%-8s %-32s until %s  %s"
+                .formatted(
+                        action,
+                        file.getFileName(),
+                        LocalDate.ofInstant(expires, ZoneOffset.UTC),
+                        names.isEmpty() ? subject : String.join(", ", names));
+    }
+}
