@@ -128,10 +128,7 @@ public final class NodeResourcesFit
         return List.of(
                 QueueingHint.on(Pod.class, DELETE),
                 QueueingHint.on(Pod.class, UPDATE)
-                        .when(
-                                (_, event) ->
-                                        event.changes(Pod::getSpec)
-                                                || event.changes(Pod::getStatus)),
+                        .when((_, event) -> event.changes(pod -> PodInfo.of(pod).requests())),
                 QueueingHint.on(Node.class, UPDATE)
                         .when(
                                 (_, event) ->
