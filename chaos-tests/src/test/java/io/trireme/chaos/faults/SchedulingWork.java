@@ -88,7 +88,7 @@ final class SchedulingWork implements ControllerWork {
                         new Replicas(
                                 "urgent", urgent, urgent, PREEMPTOR_CPUS, high + apart("urgent")));
         kubectl.apply(
-                "{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 100}\n"
+                "apiVersion: scheduling.k8s.io/v1\nkind: PriorityClass\nmetadata: {name: high}\nvalue: 100\n"
                         + wanted.stream()
                                 .map(one -> "---\n" + one.manifest())
                                 .collect(Collectors.joining()));
