@@ -9,6 +9,9 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
     /** The first release, which stores no version. */
     public static final ClusterVersion INITIAL = new ClusterVersion(1);
 
+    /** The lowest version that this build can run at. */
+    public static final ClusterVersion OLDEST = INITIAL;
+
     /** The highest version that this build supports. */
     public static final ClusterVersion CURRENT = new ClusterVersion(2);
 

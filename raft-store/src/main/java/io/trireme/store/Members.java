@@ -36,6 +36,16 @@ public interface Members {
     MembershipOutcome remove(String id);
 
     /**
+     * A view whose changes pass through the same checks and return the same outcomes, but are not
+     * made.
+     *
+     * @throws UnsupportedOperationException if this implementation has none
+     */
+    default Members dryRun() {
+        throw new UnsupportedOperationException("this store has no dry run of membership changes");
+    }
+
+    /**
      * A member.
      *
      * @param address where the others reach it, {@code host:port}

@@ -46,7 +46,7 @@ public sealed interface MembershipOutcome {
         NOT_ENOUGH_MEMBERS,
         /** The reachable members would not form a quorum. */
         UNHEALTHY,
-        /** No server is waiting to join at the new member's address. */
+        /** No server that can join this cluster is waiting at the new member's address. */
         NOT_WAITING
     }
 }

@@ -115,6 +115,18 @@ public interface Store extends AutoCloseable {
         return ClusterVersion.INITIAL;
     }
 
+    /**
+     * Raises the cluster version to this build's if every member supports it; only on the leader.
+     */
+    default VersionOutcome raiseClusterVersion() {
+        return new VersionOutcome.Reached(clusterVersion());
+    }
+
+    /** The long operations that this member has in progress; from memory. */
+    default List<StoreActivity> activities() {
+        return List.of();
+    }
+
     /** Hands leadership on if this member leads, stops, and frees the data folder. */
     @Override
     void close();

@@ -15,11 +15,15 @@ final class BackupFormat {
     /** Of one with users or roles. */
     static final int VERSION_AUTH = 2;
 
+    /** Of one whose cluster version is above the initial one; a record holds it. */
+    static final int VERSION_CLUSTER = 3;
+
     static final int ORIGIN = 1;
     static final int LEASE = 2;
     static final int KEY = 3;
     static final int END = 4;
     static final int AUTH = 5;
+    static final int CLUSTER_VERSION = 6;
 
     /** etcdctl takes a file for whole if it is this much longer than a multiple of a sector. */
     static final int DIGEST_BYTES = 32;

@@ -1,6 +1,7 @@
 package io.trireme.store.backup;
 
 import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
 import io.trireme.store.Leases;
@@ -94,18 +95,18 @@ public final class BackupReader {
         try (var stream = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
             digested = new DigestInputStream(stream, digest);
             in = new DataInputStream(digested);
-            readPreamble();
+            int format = readPreamble();
             if (sizeBytes % BackupFormat.SECTOR_BYTES != BackupFormat.DIGEST_BYTES) {
                 throw truncated();
             }
-            return readRecords();
+            return readRecords(format);
         } catch (EOFException _) {
             throw truncated();
         }
     }
 
     /** First, so that a foreign file is called foreign, however long it is. */
-    private void readPreamble() throws IOException {
+    private int readPreamble() throws IOException {
         byte[] magic = in.readNBytes(BackupFormat.MAGIC.length);
         boolean begins =
                 magic.length > 0
@@ -114,20 +115,26 @@ public final class BackupReader {
             throw refused("is not a backup of a trireme store");
         }
         int version = in.readInt();
-        if (version != BackupFormat.VERSION_PLAIN && version != BackupFormat.VERSION_AUTH) {
+        if (version < BackupFormat.VERSION_PLAIN || version > BackupFormat.VERSION_CLUSTER) {
             throw refused(
                     "is a backup of format %d, which this version of trireme cannot read (it reads %d)"
-                            .formatted(Integer.toUnsignedLong(version), BackupFormat.VERSION_AUTH));
+                            .formatted(
+                                    Integer.toUnsignedLong(version), BackupFormat.VERSION_CLUSTER));
         }
         position = (long) BackupFormat.MAGIC.length + Integer.BYTES;
+        return version;
     }
 
-    private BackupSummary readRecords() throws IOException {
+    private BackupSummary readRecords(int format) throws IOException {
         ByteBuffer first = readRecord(BackupFormat.ORIGIN);
         revision = revision(first);
         Revision floor = revision(first);
         require(!floor.isAfter(revision));
         BackupOrigin origin = readOrigin(first);
+        ClusterVersion version =
+                format == BackupFormat.VERSION_CLUSTER
+                        ? readClusterVersion()
+                        : ClusterVersion.INITIAL;
         while (true) {
             int kind = in.readUnsignedByte();
             ByteBuffer record = readRest();
@@ -139,11 +146,37 @@ public final class BackupReader {
                     requireSize(record, 2 * Long.BYTES);
                     require(record.getLong() == leases.size() && record.getLong() == keys);
                     String sha256 = readEnd();
+                    requireSupported(version);
                     return new BackupSummary(
-                            origin, revision, floor, leases.size(), keys, sizeBytes, sha256);
+                            origin,
+                            revision,
+                            floor,
+                            leases.size(),
+                            keys,
+                            sizeBytes,
+                            sha256,
+                            version);
                 }
                 default -> throw damaged();
             }
+        }
+    }
+
+    private ClusterVersion readClusterVersion() throws IOException {
+        ByteBuffer record = readRecord(BackupFormat.CLUSTER_VERSION);
+        requireSize(record, Integer.BYTES);
+        int value = record.getInt();
+        require(value > ClusterVersion.INITIAL.value());
+        return new ClusterVersion(value);
+    }
+
+    /** After the checksum, so that damage is not taken for another version. */
+    private void requireSupported(ClusterVersion version) {
+        if (!ClusterVersion.CURRENT.isAtLeast(version)
+                || !version.isAtLeast(ClusterVersion.OLDEST)) {
+            throw refused(
+                    "has cluster version %s, but this build supports %s to %s"
+                            .formatted(version, ClusterVersion.OLDEST, ClusterVersion.CURRENT));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.trireme.store.backup;
 
 import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyValue;
 import io.trireme.store.core.AuthRows;
 import io.trireme.store.core.Lease;
@@ -8,6 +9,7 @@ import io.trireme.store.core.LeaseRows;
 import io.trireme.store.core.RowView;
 import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateReader;
+import io.trireme.store.core.VersionRow;
 
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -52,9 +54,16 @@ public final class BackupWriter {
         StateHead head = StateHead.read(rows);
         out.write(BackupFormat.MAGIC);
         List<AuthRows.SavedRow> auth = AuthRows.save(rows);
-        out.writeInt(auth.isEmpty() ? BackupFormat.VERSION_PLAIN : BackupFormat.VERSION_AUTH);
+        ClusterVersion version = VersionRow.read(rows);
+        boolean initial = version.equals(ClusterVersion.INITIAL);
+        int initialFormat = auth.isEmpty() ? BackupFormat.VERSION_PLAIN : BackupFormat.VERSION_AUTH;
+        out.writeInt(initial ? initialFormat : BackupFormat.VERSION_CLUSTER);
         sizeBytes = (long) BackupFormat.MAGIC.length + Integer.BYTES;
         writeOrigin(origin, head);
+        if (!initial) {
+            begin(BackupFormat.CLUSTER_VERSION, Integer.BYTES);
+            out.writeInt(version.value());
+        }
         long leases = 0;
         for (Lease lease : LeaseRows.all(rows)) {
             begin(BackupFormat.LEASE, 2 * Long.BYTES);
@@ -72,7 +81,7 @@ public final class BackupWriter {
         pad();
         String sha256 = writeDigest();
         return new BackupSummary(
-                origin, head.revision(), head.floor(), leases, keys, sizeBytes, sha256);
+                origin, head.revision(), head.floor(), leases, keys, sizeBytes, sha256, version);
     }
 
     private void writeOrigin(BackupOrigin origin, StateHead head) throws IOException {

@@ -4,10 +4,11 @@
  *
  * <pre>
  * 16 bytes      TRIREME-BACKUP\r\n
- *  4 bytes      version of the format: 1, or 2 if there are users or roles
+ *  4 bytes      version of the format: 1; 2 with users or roles; 3 with a cluster version above 1
  * records       kind (1 byte), size of the rest (4 bytes), the rest:
  *   1 origin    one, the first: cluster, creator, time, revision, compact revision,
  *               confirmed by a quorum
+ *   6 version   in format 3 only, one: the cluster version
  *   2 lease     by id, as unsigned numbers
  *   5 auth      a row of users or roles, in order: size of its name, name, value
  *   3 key       in key order: created, modified, version, lease, size of the key, key, value

@@ -3,6 +3,7 @@ package io.trireme.store.core;
 import static java.util.Objects.requireNonNull;
 
 import io.trireme.store.Alarm;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.LeaseId;
 import io.trireme.store.Revision;
 import io.trireme.store.Transaction;
@@ -58,6 +59,9 @@ public sealed interface Command {
      * @param replaces the group took the member in with this folder, so an older one counts no more
      */
     record Enroll(String member, UUID folder, boolean replaces) implements Command {}
+
+    /** Raises the cluster version; proposed only once every member supports it. */
+    record RaiseVersion(ClusterVersion version) implements Command {}
 
     /** Changes users, roles, or whether they count. */
     record ChangeAuth(AuthChange change) implements Command {}

@@ -39,6 +39,7 @@ final class CommandGuard {
                     Command.ExpireLease _,
                     Command.CheckpointLease _,
                     Command.Attest _,
+                    Command.RaiseVersion _,
                     Command.Enroll _ ->
                     throw new Invariant.BrokenInvariantException(
                             "an internal command has a caller");

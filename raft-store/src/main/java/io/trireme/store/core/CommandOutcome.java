@@ -1,5 +1,6 @@
 package io.trireme.store.core;
 
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.CompactionOutcome;
 import io.trireme.store.LeaseOutcome;
 import io.trireme.store.StoreException;
@@ -29,6 +30,11 @@ public sealed interface CommandOutcome {
      * @param accepted false if the member takes part with another data folder
      */
     record Enrolled(boolean accepted) implements CommandOutcome {}
+
+    /**
+     * @param version the cluster version afterwards, which may be above the requested one
+     */
+    record VersionRaised(ClusterVersion version) implements CommandOutcome {}
 
     record AuthChanged(AuthOutcome outcome) implements CommandOutcome {}
 
@@ -63,6 +69,7 @@ public sealed interface CommandOutcome {
                     AlarmSet _,
                     Attested _,
                     Enrolled _,
+                    VersionRaised _,
                     AuthChanged _,
                     Denied _ ->
                     this;

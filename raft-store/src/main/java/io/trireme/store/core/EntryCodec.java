@@ -2,6 +2,7 @@ package io.trireme.store.core;
 
 import io.trireme.store.Alarm;
 import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.CompactionOutcome;
 import io.trireme.store.LeaseId;
 import io.trireme.store.LeaseOutcome;
@@ -90,7 +91,7 @@ public final class EntryCodec {
     /** An upper bound of what a command takes in an entry. */
     public static long sizeBytes(Command command) {
         return switch (command) {
-            case Command.Compact _ -> 16;
+            case Command.Compact _, Command.RaiseVersion _ -> 16;
             case Command.Attest(var member, _, _) -> 32L + 4L * member.length();
             case Command.Enroll(var member, _, _) -> 32L + 4L * member.length();
             case Command.RaiseAlarm(var member, _) -> 16L + 4L * member.length();
@@ -164,6 +165,7 @@ public final class EntryCodec {
                 writeUuid(out, folder);
                 out.writeByte(replaces ? 1 : 0);
             }
+            case Command.RaiseVersion(var version) -> out.writeByte(16).writeLong(version.value());
             case Command.ChangeAuth(var change) -> AuthCodec.write(out.writeByte(12), change);
             case Command.Guarded guarded -> GuardCodec.write(out.writeByte(15), guarded);
             case Command.Attest(var member, long entries, long hash) ->
@@ -195,6 +197,7 @@ public final class EntryCodec {
             case 12 -> new Command.ChangeAuth(AuthCodec.readChange(in));
             case 13 -> GuardCodec.readListing(in);
             case 15 -> GuardCodec.read(in);
+            case 16 -> new Command.RaiseVersion(readVersion(in));
             default -> throw unknown("command", tag);
         };
     }
@@ -227,6 +230,8 @@ public final class EntryCodec {
             case CommandOutcome.Denied(var refusal) -> AuthCodec.write(out.writeByte(9), refusal);
             case CommandOutcome.Crowded _ -> out.writeByte(10);
             case CommandOutcome.Unanswered _ -> out.writeByte(11);
+            case CommandOutcome.VersionRaised(var version) ->
+                    out.writeByte(12).writeLong(version.value());
             case CommandOutcome.Leased(var leased) -> {
                 out.writeByte(4);
                 writeLeaseOutcome(out, leased);
@@ -248,8 +253,13 @@ public final class EntryCodec {
             case 9 -> new CommandOutcome.Denied(AuthCodec.readRefusal(in));
             case 10 -> new CommandOutcome.Crowded();
             case 11 -> new CommandOutcome.Unanswered();
+            case 12 -> new CommandOutcome.VersionRaised(readVersion(in));
             default -> throw unknown("outcome", tag);
         };
+    }
+
+    private static ClusterVersion readVersion(ByteReader in) {
+        return new ClusterVersion(Math.toIntExact(in.readLong()));
     }
 
     private static CompactionOutcome readCompaction(ByteReader in) {

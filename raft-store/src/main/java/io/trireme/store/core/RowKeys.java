@@ -26,6 +26,7 @@ import java.util.UUID;
  * u 0                       whether users count, and how many there are
  * u 1 name                  a user
  * u 2 name                  a role
+ * v                         the cluster version, unless it is the initial one
  * m                         the state's head
  * c                         how far compaction has deleted
  * r ...                     rows of the caller's own (the applied index of the log)
@@ -37,6 +38,7 @@ import java.util.UUID;
 public final class RowKeys {
     public static final Bytes HEAD = Bytes.utf8("m");
     public static final Bytes COMPACTED = Bytes.utf8("c");
+    static final Bytes CLUSTER_VERSION = Bytes.utf8("v");
     static final Bytes SESSIONS = Bytes.utf8("s");
     static final Bytes LEASES = Bytes.utf8("l");
     static final Bytes ALARMS = Bytes.utf8("q");

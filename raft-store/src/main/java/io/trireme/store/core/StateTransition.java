@@ -186,6 +186,8 @@ public final class StateTransition {
                 Attestations.remember(rows, attest);
                 yield new CommandOutcome.Attested();
             }
+            case Command.RaiseVersion(var version) ->
+                    new CommandOutcome.VersionRaised(VersionRow.raise(rows, version));
             case Command.Enroll enroll ->
                     new CommandOutcome.Enrolled(Enrollments.enroll(rows, enroll));
         };

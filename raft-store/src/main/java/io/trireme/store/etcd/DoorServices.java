@@ -36,7 +36,9 @@ final class DoorServices {
                 new LeaseService(store, access, headers),
                 new LockService(contests, headers, checks),
                 new ElectionService(contests, headers, checks),
-                new ClusterService(store, headers, config.clientUrls(), calls),
+                new ClusterService(store, headers, config.clientUrls(), calls, false),
+                new MembershipDryRun(
+                        new ClusterService(store, headers, config.clientUrls(), calls, true)),
                 new MaintenanceService(store, access, headers),
                 new AuthService(store, headers, access, tokens),
                 new HealthService());

@@ -149,11 +149,14 @@ final class EtcdErrors {
                             "re-configuration failed due to not enough started members");
             case UNHEALTHY -> error(Status.UNAVAILABLE, "unhealthy cluster");
             // etcd takes in members that were not started yet, so it has no word for this.
-            case NOT_WAITING ->
-                    Status.FAILED_PRECONDITION
-                            .withDescription("trireme: " + refused.sentence())
-                            .asRuntimeException();
+            case NOT_WAITING -> explained(refused);
         };
+    }
+
+    static StatusRuntimeException explained(Refused refused) {
+        return Status.FAILED_PRECONDITION
+                .withDescription("trireme: " + refused.sentence())
+                .asRuntimeException();
     }
 
     /** Trireme's own: the call is etcd's, but not done here. */

@@ -72,10 +72,8 @@ public final class EtcdServer implements AutoCloseable {
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofVirtual().name("etcd-call-", 0).factory());
         try {
-            var tls = new ReplaceableSslContext(sslContext(config.tls()));
-            NettyServerBuilder builder =
-                    NettyServerBuilder.forAddress(config.bind())
-                            .sslContext(tls)
+var tls = new ReplaceableSslContext(sslContext(config.tls()));
+NettyServerBuilder builder = NettyServerBuilder.forAddress(config.bind(), SharedPort.credentials(tls, new HttpEndpoints(store, calls)))
                             .executor(calls)
                             // A window that adapts itself is measured by a ping for nearly each
                             // call.

@@ -31,9 +31,9 @@ import java.util.regex.Pattern;
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /**
      * The version of etcd whose API this is. From 3.5.8 on, a kube-apiserver relies on the progress
-     * of watches.
+     * of watches; kubeadm requires 3.5.24.
      */
-    static final String VERSION = "3.5.16";
+    static final String VERSION = "3.5.24";
 
     /** A semantic version, whose last number may be missing. */
     private static final Pattern TARGET =

@@ -1,5 +1,6 @@
 package io.trireme.store.etcd;
 
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.trireme.store.Members.Member;
@@ -31,8 +32,11 @@ public final class MembersClient implements AutoCloseable {
     private final InetSocketAddress door;
     private final Duration limit;
     private final ManagedChannel channel;
+    private final boolean dryRun;
 
-    private MembersClient(InetSocketAddress door, Duration limit, ManagedChannel channel) {
+    private MembersClient(
+            InetSocketAddress door, Duration limit, ManagedChannel channel, boolean dryRun) {
+        this.dryRun = dryRun;
         this.door = door;
         this.limit = limit;
         this.channel = channel;
@@ -47,7 +51,12 @@ public final class MembersClient implements AutoCloseable {
      */
     public static MembersClient open(InetSocketAddress door, EtcdTls tls, Duration limit)
             throws IOException {
-        return new MembersClient(door, limit, DoorClients.connect(door, tls));
+        return new MembersClient(door, limit, DoorClients.connect(door, tls), false);
+    }
+
+    /** A view on the same connection whose membership changes are checked but not made. */
+    public MembersClient dryRun() {
+        return new MembersClient(door, limit, channel, true);
     }
 
     /**
@@ -166,7 +175,10 @@ public final class MembersClient implements AutoCloseable {
     }
 
     private ClusterBlockingStub cluster(Duration patience) {
-        return ClusterGrpc.newBlockingStub(channel)
+        return ClusterGrpc.newBlockingStub(
+                        dryRun
+                                ? ClientInterceptors.intercept(channel, MembershipDryRun.REDIRECT)
+                                : channel)
                 .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -179,7 +191,7 @@ public final class MembersClient implements AutoCloseable {
         try {
             return call.get();
         } catch (StatusRuntimeException e) {
-            throw new IOException(
+            throw new MemberCallException(
                     "request to the member at %s:%d failed: %s"
                             .formatted(
                                     door.getHostString(), door.getPort(), DoorClients.sentence(e)),

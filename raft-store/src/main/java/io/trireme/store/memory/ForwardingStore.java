@@ -14,10 +14,12 @@ import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
+import io.trireme.store.StoreActivity;
 import io.trireme.store.StoreSpace;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.Transaction;
 import io.trireme.store.TransactionOutcome;
+import io.trireme.store.VersionOutcome;
 import io.trireme.store.Watch;
 import io.trireme.store.auth.Auth;
 
@@ -94,6 +96,16 @@ public abstract class ForwardingStore implements Store {
     @Override
     public ClusterVersion clusterVersion() {
         return store.clusterVersion();
+    }
+
+    @Override
+    public VersionOutcome raiseClusterVersion() {
+        return store.raiseClusterVersion();
+    }
+
+    @Override
+    public List<StoreActivity> activities() {
+        return store.activities();
     }
 
     @Override

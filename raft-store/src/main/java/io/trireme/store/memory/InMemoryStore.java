@@ -41,6 +41,7 @@ import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateReader;
 import io.trireme.store.core.StateSpace;
 import io.trireme.store.core.StateTransition;
+import io.trireme.store.core.VersionRow;
 import io.trireme.store.watch.WatchHub;
 
 import java.io.ByteArrayInputStream;
@@ -73,6 +74,14 @@ public final class InMemoryStore implements Store {
     private final Auth auth = new InMemoryAuth(rows, this::apply, leases::fresh);
     private long sequence;
     private volatile boolean closed;
+
+    public InMemoryStore() {
+        try (RowView view = rows.view()) {
+            var first = new PendingRows(view);
+            VersionRow.seed(first, ClusterVersion.CURRENT);
+            rows.write(first);
+        }
+    }
 
     @Override
     public RangeOutcome range(RangeRequest request, AnswerSpace space) {

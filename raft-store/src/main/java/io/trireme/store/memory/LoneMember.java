@@ -41,6 +41,11 @@ record LoneMember(String id) implements Members {
                 : missing(member);
     }
 
+    @Override
+    public Members dryRun() {
+        return this;
+    }
+
     private static MembershipOutcome missing(String member) {
         return new Refused(Refusal.NO_SUCH_MEMBER, "there is no member " + member);
     }

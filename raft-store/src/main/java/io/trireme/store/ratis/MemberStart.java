@@ -58,6 +58,9 @@ record MemberStart(
             var enrollment = Enrollment.of(folder, config.joins(), hasLog);
             var start = new MemberStart(config, folder, enrollment, group, log, hasLog);
             start.requireWhole();
+            if (!hasLog && !config.joins()) {
+                folder.markFounder();
+            }
             return start;
         } catch (IOException e) {
             throw StartFailure.explain(config, folder, e);

@@ -3,6 +3,7 @@ package io.trireme.store.ratis;
 import static java.util.stream.Collectors.toSet;
 
 import io.trireme.store.Members;
+import io.trireme.store.StoreActivity;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.core.StateHead;
 import io.trireme.store.ratis.config.StoreConfig;
@@ -11,6 +12,7 @@ import io.trireme.store.ratis.files.Closing;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.files.RaftFiles;
+import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.files.StartFailure;
 import io.trireme.store.ratis.leader.DivisionChannel;
 import io.trireme.store.ratis.leader.DivisionStandings;
@@ -21,6 +23,8 @@ import io.trireme.store.ratis.leader.Standings;
 import io.trireme.store.ratis.membership.Admission;
 import io.trireme.store.ratis.membership.GroupAdmin;
 import io.trireme.store.ratis.membership.GroupStatus;
+import io.trireme.store.ratis.membership.MemberChangeGuard;
+import io.trireme.store.ratis.membership.PeerVersions;
 import io.trireme.store.ratis.membership.ReplicatedMembers;
 import io.trireme.store.ratis.metrics.RatisMetrics;
 import io.trireme.store.ratis.metrics.StoreMetrics;
@@ -43,6 +47,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -64,6 +70,8 @@ final class RaftMember implements AutoCloseable {
     private final GroupStatus status;
     private final Members members;
     private final Leadership leadership;
+    private final PeerVersions versions;
+    private final MemberChangeGuard changes;
 
     private RaftMember(OwnDivision own, MemberStart start, RpcParts rpc, AutoCloseable metrics) {
         this.own = own;
@@ -85,7 +93,9 @@ final class RaftMember implements AutoCloseable {
                         rpc.signal(),
                         timeouts.attempt().toMillis());
         this.standings = new DivisionStandings(own, channel, rpc.peers(), timeouts.attempt());
-        this.members = new ReplicatedMembers(admin, channel, status::peers, timeouts);
+        this.versions = rpc.versions();
+        this.changes = rpc.changes();
+        this.members = new ReplicatedMembers(admin, channel, status::peers, versions, timeouts);
         this.leadership = new Leadership(own, status, client);
     }
 
@@ -103,7 +113,8 @@ final class RaftMember implements AutoCloseable {
         StoreConfig config = start.config();
         DataFolder folder = start.folder();
         RaftGroup group = start.group();
-        RpcParts rpc = RpcParts.of(config, storeMetrics);
+        RpcParts rpc =
+                RpcParts.of(config, storeMetrics, folder::clusterVersion, folder.isFounder());
         AutoCloseable metrics = RatisMetrics.attach(config.self(), storeMetrics);
         RaftServer server = null;
         try {
@@ -189,6 +200,32 @@ final class RaftMember implements AutoCloseable {
 
     Leadership leadership() {
         return leadership;
+    }
+
+    PeerVersions versions() {
+        return versions;
+    }
+
+    MemberChangeGuard changes() {
+        return changes;
+    }
+
+    List<StoreActivity> activities() {
+        var activities = new ArrayList<StoreActivity>();
+        try {
+            RaftServer.Division division = own.get();
+            // A joint configuration may be an earlier leader's.
+            if (changes.isBusy() || !division.getRaftConf().getPreviousPeers().isEmpty()) {
+                activities.add(StoreActivity.MEMBERSHIP_CHANGE);
+            }
+            if (division.getStateMachine().getStateMachineStorage() instanceof Snapshots snapshots
+                    && snapshots.isSending()) {
+                activities.add(StoreActivity.SNAPSHOT_TRANSFER);
+            }
+        } catch (IOException e) {
+            LOG.debug("the member is starting or stopping", e);
+        }
+        return activities;
     }
 
     LeaderChannel channel() {

@@ -6,6 +6,7 @@ import com.codahale.metrics.Timer;
 import io.trireme.store.Alarm;
 import io.trireme.store.AnswerSpace;
 import io.trireme.store.Backup;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.CompactionOutcome;
 import io.trireme.store.Consistency;
 import io.trireme.store.HashOutcome;
@@ -18,11 +19,13 @@ import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
+import io.trireme.store.StoreActivity;
 import io.trireme.store.StoreException;
 import io.trireme.store.StoreSpace;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.Transaction;
 import io.trireme.store.TransactionOutcome;
+import io.trireme.store.VersionOutcome;
 import io.trireme.store.Watch;
 import io.trireme.store.auth.Auth;
 import io.trireme.store.core.AlarmRows;
@@ -94,6 +97,9 @@ public final class RatisStore implements Store {
     private final Rounds loneLeader;
     private final Rounds expiry;
     private final Rounds space;
+    private final DataFolder folder;
+    private final VersionUpgrade upgrade;
+    private final Rounds versionWatch;
     private final MemberBootstrap participation;
     private final Rounds unaskedStop;
     private final Timer commits;
@@ -129,7 +135,7 @@ public final class RatisStore implements Store {
 
     private RatisStore(MemberStart start, DataDisk disk, RocksRows rows, MetricRegistry registry) {
         this.config = start.config();
-        DataFolder folder = start.folder();
+        this.folder = start.folder();
         this.serving = new ServingState(config.self(), disk);
         this.rows = rows;
         this.own = new OwnRows(rows, serving, this::onFault);
@@ -188,6 +194,8 @@ public final class RatisStore implements Store {
                         config.self(), clock, leadership::leads, proposer::propose, this::onFault);
         this.space =
                 SpaceWatch.start(config, rows, leadership::leads, proposer::propose, this::onFault);
+        this.upgrade = new VersionUpgrade(member, folder::clusterVersion, proposer::propose);
+        this.versionWatch = upgrade.watch(config.self(), this::onFault);
         this.participation =
                 MemberBootstrap.start(config, member, proposer::propose, this::onFault);
         this.commits = registry.timer("store.commit");
@@ -367,6 +375,22 @@ public final class RatisStore implements Store {
         member.tls().reload(chain, key, cas);
     }
 
+    @Override
+    public ClusterVersion clusterVersion() {
+        return folder.clusterVersion();
+    }
+
+    @Override
+    public VersionOutcome raiseClusterVersion() {
+        serving.require();
+        return upgrade.finish();
+    }
+
+    @Override
+    public List<StoreActivity> activities() {
+        return member.activities();
+    }
+
     /** What this member counts; {@link #status} holds the rest of what etcd has names for. */
     public StoreMetrics metrics() {
         return metrics;
@@ -408,6 +432,7 @@ public final class RatisStore implements Store {
         participation.close();
         expiry.close();
         space.close();
+        versionWatch.close();
         loneLeader.close();
         proposer.close();
         watches.close();

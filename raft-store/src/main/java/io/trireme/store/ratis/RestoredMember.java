@@ -9,6 +9,7 @@ import io.trireme.store.core.AuthRows;
 import io.trireme.store.core.PendingRows;
 import io.trireme.store.core.RowView;
 import io.trireme.store.core.StateSeed;
+import io.trireme.store.core.VersionRow;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
@@ -132,6 +133,7 @@ public final class RestoredMember {
             var seed = new Seed(rows);
             summary = BackupReader.read(file, seed);
             seed.finish(summary, first);
+            folder.recordVersion(summary.clusterVersion());
             Path checkpoint = snapshots.begin();
             rows.checkpoint(checkpoint);
             snapshots.finish(checkpoint, BASE);
@@ -173,6 +175,7 @@ public final class RestoredMember {
                                 .formatted(first, summary.revision()));
             }
             long hash = HexFormat.fromHexDigitsToLong(summary.sha256().substring(0, 16));
+            put(rows -> VersionRow.seed(rows, summary.clusterVersion()));
             put(rows -> seed.putHead(rows, first, hash));
             batch.put(Applied.ROW, Applied.encode(BASE));
             write();

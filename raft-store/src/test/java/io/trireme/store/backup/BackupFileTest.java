@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.store.Backup;
 import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
@@ -124,7 +125,8 @@ class BackupFileTest {
                         1,
                         2,
                         content.length,
-                        HexFormat.of().formatHex(content, content.length - 32, content.length)),
+                        HexFormat.of().formatHex(content, content.length - 32, content.length),
+                        ClusterVersion.CURRENT),
                 summary);
     }
 
@@ -237,11 +239,23 @@ class BackupFileTest {
     @Test
     void aNewerVersionIsRefusedByNumber() throws IOException {
         byte[] content = small();
-        ByteBuffer.wrap(content).putInt(VERSION_AT, 3);
+        ByteBuffer.wrap(content).putInt(VERSION_AT, 4);
         assertRefused(
-                "is a backup of format 3, which this version of trireme cannot read (it reads 2)",
+                "is a backup of format 4, which this version of trireme cannot read (it reads 3)",
                 resealed(content),
-                "version 3");
+                "version 4");
+    }
+
+    @Test
+    void aNewerClusterVersionIsRejected() throws IOException {
+        byte[] content = small();
+        var buffer = ByteBuffer.wrap(content);
+        int header = 1 + Integer.BYTES;
+        buffer.putInt(FIRST_RECORD_AT + header + buffer.getInt(FIRST_RECORD_AT + 1) + header, 99);
+        assertRefused(
+                "has cluster version 99, but this build supports 1 to 2",
+                resealed(content),
+                "cluster version 99");
     }
 
     /** As by a writer with a fault: the checksum alone proves nothing of the content. */

@@ -104,7 +104,7 @@ class DataFolderIT {
         StoreConfig config = writeSome(1);
         Path identity = config.dataFolder().resolve("member");
         Files.writeString(identity, Files.readString(identity).replaceFirst("[0-9]+", "999"));
-        assertRefused(config, "a different format");
+        assertRefused(config, "this server is too old");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.trireme.store.simulation;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.CompactionOutcome;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
@@ -40,6 +41,7 @@ final class Model {
     private final ModelSessions sessions;
     private final List<Summary> summaries = new ArrayList<>();
     private final List<List<EntryReply>> replies = new ArrayList<>();
+    private int version = 1;
     private long floor;
     private long entries;
 
@@ -70,6 +72,10 @@ final class Model {
     /** The members whose alarm is raised, in order. */
     SortedSet<String> alarms() {
         return alarms;
+    }
+
+    int version() {
+        return version;
     }
 
     long floor() {
@@ -136,6 +142,11 @@ final class Model {
                     new CommandOutcome.Leased(expire(id, renewedAt));
             case Command.CheckpointLease(var id, long renewedAt, long seconds) ->
                     new CommandOutcome.Leased(checkpoint(id, renewedAt, seconds));
+            case Command.RaiseVersion(var asked) -> {
+                coverage.count(asked.value() > version, Situation.CLUSTER_VERSION_RAISED);
+                version = Math.max(version, asked.value());
+                yield new CommandOutcome.VersionRaised(new ClusterVersion(version));
+            }
             case Command.Attest _ -> new CommandOutcome.Attested();
             case Command.Enroll(var member, var folder, boolean replaces) ->
                     new CommandOutcome.Enrolled(

@@ -24,6 +24,7 @@ import io.trireme.store.core.StateHash;
 import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateReader;
 import io.trireme.store.core.StateSpace;
+import io.trireme.store.core.VersionRow;
 
 import java.util.List;
 import java.util.TreeMap;
@@ -65,6 +66,10 @@ final class ReplicaChecks {
             if (replica.applied() == newestIndex) {
                 checkLeases(rows);
                 checkAlarms(rows);
+                assertEquals(
+                        model.version(),
+                        VersionRow.read(rows).value(),
+                        "the cluster version is the model's");
             }
             checkAgainstModel(rows, state.head(), replica.applied());
             checkNeighbours(replica.applied(), state.head());

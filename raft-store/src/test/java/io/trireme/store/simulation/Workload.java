@@ -1,6 +1,7 @@
 package io.trireme.store.simulation;
 
 import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.Compare;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
@@ -54,7 +55,9 @@ final class Workload {
 
     /** With a caller, who may do all that a door knows while users do not count. */
     private static Command throughADoor(Command command) {
-        return command instanceof Command.RaiseAlarm || command instanceof Command.Enroll
+        return command instanceof Command.RaiseAlarm
+                        || command instanceof Command.Enroll
+                        || command instanceof Command.RaiseVersion
                 ? command
                 : new Command.Guarded(new Caller.Nobody(), command);
     }
@@ -81,8 +84,14 @@ final class Workload {
                             ? new Command.RaiseAlarm(member())
                             : new Command.DisarmAlarm(member());
             case 9 ->
-                    new Command.Enroll(
-                            member(), new UUID(0, random.nextInt(3)), random.nextInt(4) == 0);
+                    random.nextInt(8) == 0
+                            ? new Command.RaiseVersion(
+                                    new ClusterVersion(
+                                            1 + random.nextInt(ClusterVersion.CURRENT.value())))
+                            : new Command.Enroll(
+                                    member(),
+                                    new UUID(0, random.nextInt(3)),
+                                    random.nextInt(4) == 0);
             default -> new Command.Commit(transaction(1));
         };
     }

@@ -1,5 +1,6 @@
 package io.trireme.store.ratis.files;
 
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.config.StoreConfig;
 
 import java.io.IOException;
@@ -12,30 +13,30 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * A member's folder: {@code member} says whose it is, {@code raft} is Ratis', {@code state} holds
  * the live RocksDB, {@code native} its code. {@code differs}, if it is there, says that the state
  * is not the other members', {@code removed} that those do without this member. {@code enrollment}
- * is what the group knows the folder by ({@link Enrollment}).
+ * is what the group knows the folder by ({@link Enrollment}). {@code founder} says that the member
+ * founded its cluster.
  */
 public final class DataFolder {
-    /**
-     * Raised when an older folder would be misread. Format 2 began at revision 0, so that its log,
-     * applied anew, would give every change another revision; format 3 did not count bytes.
-     */
-    private static final String FORMAT = "trireme-store 4";
-
     private static final String IDENTITY = "member";
     private static final String CLUSTER = "cluster ";
     private static final String MEMBER = "member ";
     private static final String DIFFERS = "differs";
     private static final String REMOVED = "removed";
 
+    private static final String FOUNDER = "founder";
+
     private final Path root;
+    private volatile ClusterVersion version = ClusterVersion.INITIAL;
 
     private DataFolder(Path root) {
         this.root = root;
@@ -47,8 +48,7 @@ public final class DataFolder {
      */
     public static DataFolder open(StoreConfig config) {
         var folder = new DataFolder(config.dataFolder());
-        List<String> expected =
-                List.of(FORMAT, CLUSTER + config.clusterId(), MEMBER + config.self());
+
         try {
             // The values, Secrets among them, are for this user alone.
             Files.createDirectories(
@@ -58,10 +58,11 @@ public final class DataFolder {
             Path identity = folder.root.resolve(IDENTITY);
             if (Files.notExists(identity)) {
                 folder.requireEmpty();
-                folder.claim(expected);
+                folder.claim(folder.identityOf(config));
                 return folder;
             }
-            List<String> found = Files.readAllLines(identity);
+            List<String> found = folder.readIdentity();
+            List<String> expected = folder.identityOf(config);
             if (isOfAnother(found, expected) && Enrollment.isUnused(folder)) {
                 // Its configuration was corrected before it found its cluster.
                 folder.claim(expected);
@@ -92,9 +93,9 @@ public final class DataFolder {
      * @throws DataFolderException if it is of another format, or is marked not to be served
      */
     public Identity identity() throws IOException {
-        List<String> lines = Files.readAllLines(root.resolve(IDENTITY));
+        List<String> lines = readIdentity();
         if (lines.size() != 3
-                || !lines.getFirst().equals(FORMAT)
+                || !lines.getFirst().equals(DataFormat.line(version))
                 || !lines.get(1).startsWith(CLUSTER)
                 || !lines.get(2).startsWith(MEMBER)) {
             throw new DataFolderException(
@@ -104,6 +105,54 @@ public final class DataFolder {
         requireServable();
         return new Identity(
                 lines.get(1).substring(CLUSTER.length()), lines.get(2).substring(MEMBER.length()));
+    }
+
+    private List<String> identityOf(StoreConfig config) {
+        return List.of(
+                DataFormat.line(version), CLUSTER + config.clusterId(), MEMBER + config.self());
+    }
+
+    private List<String> readIdentity() throws IOException {
+        List<String> lines = Files.readAllLines(root.resolve(IDENTITY));
+        Optional<ClusterVersion> found = lines.stream().findFirst().flatMap(DataFormat::parse);
+        if (found.isPresent()) {
+            DataFormat.requireSupported(found.get(), this);
+            version = found.get();
+        }
+        return lines;
+    }
+
+    /** The highest cluster version that this member has seen committed. */
+    public ClusterVersion clusterVersion() {
+        return version;
+    }
+
+    /**
+     * Durably notes a committed cluster version, unless a higher one is noted. For one thread.
+     *
+     * @throws DataFolderException if this build does not support it
+     */
+    public void recordVersion(ClusterVersion committed) {
+        if (version.isAtLeast(committed)) {
+            return;
+        }
+        try {
+            List<String> lines = new ArrayList<>(Files.readAllLines(root.resolve(IDENTITY)));
+            lines.set(0, DataFormat.line(committed));
+            claim(lines);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot record the cluster version in " + root, e);
+        }
+        DataFormat.requireSupported(committed, this);
+        version = committed;
+    }
+
+    public void markFounder() {
+        mark(FOUNDER, "this member founded its cluster");
+    }
+
+    public boolean isFounder() {
+        return Files.exists(root.resolve(FOUNDER));
     }
 
     public Path raft() {
@@ -154,7 +203,7 @@ public final class DataFolder {
     /** Whether a folder of this format is another member's, or another cluster's. */
     private static boolean isOfAnother(List<String> found, List<String> expected) {
         return found.size() == expected.size()
-                && found.getFirst().equals(FORMAT)
+                && found.getFirst().equals(expected.getFirst())
                 && !found.equals(expected);
     }
 
@@ -165,7 +214,10 @@ public final class DataFolder {
         if (!isOfAnother(found, expected)) {
             throw new DataFolderException(
                     "data directory %s has a different format (%s) than this version's (%s), or its file 'member' is damaged"
-                            .formatted(root, found.isEmpty() ? "none" : found.getFirst(), FORMAT));
+                            .formatted(
+                                    root,
+                                    found.isEmpty() ? "none" : found.getFirst(),
+                                    DataFormat.line(ClusterVersion.CURRENT)));
         }
         throw new DataFolderException(
                 "data directory %s belongs to %s, %s, but this is %s, %s; check its name, cluster-id and data-dir"

@@ -105,6 +105,11 @@ public final class Snapshots implements StateMachineStorage {
         return () -> retained.remove(checkpoint);
     }
 
+    /** Whether a checkpoint is being sent to another member. */
+    public boolean isSending() {
+        return !retained.isEmpty();
+    }
+
     /** Looks again at what is there, after Ratis replaced the folder. */
     public void refresh() {
         List<Path> all = checkpoints();

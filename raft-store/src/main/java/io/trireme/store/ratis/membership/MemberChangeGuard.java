@@ -20,8 +20,10 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * Lets a leader take a change of members only if they are still those that it was planned on, to
@@ -34,6 +36,33 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class MemberChangeGuard {
     private final AtomicBoolean busy = new AtomicBoolean();
+    private final JoinCheck joinCheck;
+
+    public MemberChangeGuard(JoinCheck joinCheck) {
+        this.joinCheck = joinCheck;
+    }
+
+    /** Rejects a server that must not become a member. */
+    @FunctionalInterface
+    public interface JoinCheck {
+        void require(String id, String address) throws IOException;
+    }
+
+    public boolean isBusy() {
+        return busy.get();
+    }
+
+    /** Runs an action during which this leader takes no change; empty if one is in progress. */
+    public <T> Optional<T> whileFrozen(Supplier<T> action) {
+        if (!busy.compareAndSet(false, true)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(action.get());
+        } finally {
+            busy.set(false);
+        }
+    }
 
     /**
      * Asks a server, which should lead, to change the members. Fails with {@link
@@ -53,6 +82,7 @@ public final class MemberChangeGuard {
             RaftServer.Division division = server.getDivision(request.getRaftGroupId());
             requireSame(division.getRaftConf(), request.getArguments());
             requireInSync(division, request.getArguments());
+            checkJoining(division.getRaftConf(), request.getArguments());
             answer = server.setConfigurationAsync(request);
         } catch (IOException | RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
@@ -88,6 +118,19 @@ public final class MemberChangeGuard {
             long lag = committed - match;
             if (lag > MemberChange.LAG_MAX_ENTRIES) {
                 throw new LearnerLagsException("member %s is %d entries behind".formatted(id, lag));
+            }
+        }
+    }
+
+    /** The cluster version may have been raised since the change was planned. */
+    private void checkJoining(RaftConfiguration current, SetConfigurationRequest.Arguments planned)
+            throws IOException {
+        for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
+            for (RaftPeer peer : planned.getPeersInNewConf(role)) {
+                if (current.getPeer(peer.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                        == null) {
+                    joinCheck.require(peer.getId().toString(), peer.getAddress());
+                }
             }
         }
     }

@@ -58,6 +58,9 @@ public final class ReplicatedMembers implements Members {
     private final GroupAdmin admin;
     private final LeaderChannel leaders;
     private final Supplier<List<RaftPeer>> known;
+    private final PeerVersions versions;
+    private final StoreTimeouts timeouts;
+    private final boolean dryRun;
     private final Duration limit;
     private final Duration silence;
 
@@ -68,12 +71,31 @@ public final class ReplicatedMembers implements Members {
             GroupAdmin admin,
             LeaderChannel leaders,
             Supplier<List<RaftPeer>> known,
+            PeerVersions versions,
             StoreTimeouts timeouts) {
+        this(admin, leaders, known, versions, timeouts, false);
+    }
+
+    private ReplicatedMembers(
+            GroupAdmin admin,
+            LeaderChannel leaders,
+            Supplier<List<RaftPeer>> known,
+            PeerVersions versions,
+            StoreTimeouts timeouts,
+            boolean dryRun) {
+        this.versions = versions;
+        this.timeouts = timeouts;
+        this.dryRun = dryRun;
         this.admin = admin;
         this.leaders = leaders;
         this.known = known;
         this.limit = timeouts.request();
         this.silence = timeouts.electionTimeoutMax().multipliedBy(2);
+    }
+
+    @Override
+    public Members dryRun() {
+        return new ReplicatedMembers(admin, leaders, known, versions, timeouts, true);
     }
 
     @Override
@@ -262,8 +284,17 @@ public final class ReplicatedMembers implements Members {
         if (attempts.sent && change.doneIn(group)) {
             return Optional.of(done(change, group.members(), group.members()));
         }
-        return switch (change.plan(group)) {
+        MemberChange.Plan plan = change.plan(group);
+        if (plan instanceof Next && change instanceof MemberChange.Add(var member)) {
+            Optional<String> mismatch = versions.findMismatch(member.id(), member.address());
+            if (mismatch.isPresent()) {
+                return Optional.of(new Refused(Refusal.NOT_WAITING, mismatch.get()));
+            }
+        }
+        return switch (plan) {
             case Denied(var why) -> Optional.of(why);
+            case Next(var members) when dryRun ->
+                    Optional.of(outcome(change, members, group.members()));
             case Next _ when leads(change, group) -> {
                 handOn(leader.get(), group);
                 yield Optional.empty();
@@ -301,6 +332,11 @@ public final class ReplicatedMembers implements Members {
                 .addKeyValue("change", change)
                 .addKeyValue("members", members)
                 .log("members changed");
+        return outcome(change, members, before);
+    }
+
+    private static MembershipOutcome outcome(
+            MemberChange change, List<Member> members, List<Member> before) {
         Member subject =
                 find(members, change.id())
                         .or(() -> find(before, change.id()))

@@ -1,5 +1,6 @@
 package io.trireme.store.ratis.rpc;
 
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.MemberStartException;
 import io.trireme.store.ratis.leader.Followers;
@@ -7,11 +8,14 @@ import io.trireme.store.ratis.leader.GroupCommit;
 import io.trireme.store.ratis.leader.LeaderLoss;
 import io.trireme.store.ratis.leader.LeaderSignal;
 import io.trireme.store.ratis.membership.MemberChangeGuard;
+import io.trireme.store.ratis.membership.PeerVersions;
 import io.trireme.store.ratis.metrics.StoreMetrics;
 import io.trireme.store.ratis.transport.PeerClient;
 import io.trireme.store.ratis.transport.PeerTls;
 
 import org.apache.ratis.conf.Parameters;
+
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLException;
 
@@ -28,19 +32,27 @@ public record RpcParts(
         LeaderLoss leaderLoss,
         GroupCommit commits,
         MemberChangeGuard changes,
+        PeerVersions versions,
         StoreMetrics metrics) {
     private static final String KEY = RpcParts.class.getName();
 
     /**
+     * @param founder whether the member founded its cluster
      * @throws MemberStartException if the files for TLS cannot be used
      */
-    public static RpcParts of(StoreConfig config, StoreMetrics metrics) {
+    public static RpcParts of(
+            StoreConfig config,
+            StoreMetrics metrics,
+            Supplier<ClusterVersion> version,
+            boolean founder) {
         var signal = new LeaderSignal();
         PeerTls tls = readTls(config);
+        var peers = new PeerClient(tls, RaftSettings.messageBytesMax(config.limits()));
+        var versions = new PeerVersions(config, peers, version, founder);
         return new RpcParts(
                 config,
                 tls,
-                new PeerClient(tls, RaftSettings.messageBytesMax(config.limits())),
+                peers,
                 new Followers(config.timeouts().electionTimeoutMin()),
                 signal,
                 new LeaderLoss(config, signal),
@@ -48,7 +60,8 @@ public record RpcParts(
                         RaftSettings.groupId(config),
                         config.limits(),
                         config.timeouts().attempt().toMillis()),
-                new MemberChangeGuard(),
+                new MemberChangeGuard(versions::requireFitting),
+                versions,
                 metrics);
     }
 

@@ -62,6 +62,7 @@ final class ServedCalls {
                                                 .startLeaderElection(request)))
                 .add(Calls.PROPOSE, request -> parts.commits().serve(server, request))
                 .add(Calls.STANDING, this::standing)
+                .add(Calls.VERSION, member -> completedFuture(parts.versions().report(member)))
                 .add(Calls.LIST_GROUPS, this::groups)
                 .add(Calls.DESCRIBE_GROUP, this::describe)
                 .add(Calls.CHANGE_MEMBERS, request -> parts.changes().change(server, request))

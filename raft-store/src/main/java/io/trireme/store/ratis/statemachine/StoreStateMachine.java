@@ -1,5 +1,6 @@
 package io.trireme.store.ratis.statemachine;
 
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryReply;
 import io.trireme.store.core.Invariant;
@@ -8,6 +9,7 @@ import io.trireme.store.core.PendingRows;
 import io.trireme.store.core.RowView;
 import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateTransition;
+import io.trireme.store.core.VersionRow;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.MemberRemovedException;
 import io.trireme.store.ratis.files.ReceivedSnapshot;
@@ -101,6 +103,9 @@ public final class StoreStateMachine extends BaseStateMachine {
                 && live.map(entry -> entry.getIndex() < indexOf(newest.get())).orElse(true)) {
             restore(newest.get());
         } else {
+            try (RowView view = rows.view()) {
+                recordVersion(view);
+            }
             live.ifPresent(this::advance);
         }
         background.deleteCompacted();
@@ -120,6 +125,7 @@ public final class StoreStateMachine extends BaseStateMachine {
                 "a checkpoint holds the entry that its name says");
         StateHead head;
         try (RowView view = rows.view()) {
+            recordVersion(view);
             head = StateHead.read(view);
             state.leases().restart(LeaseRows.all(view));
         }
@@ -130,6 +136,14 @@ public final class StoreStateMachine extends BaseStateMachine {
                 .addKeyValue("entry", entry)
                 .addKeyValue("revision", head.revision())
                 .log("state restored from a checkpoint");
+    }
+
+    private void recordVersion(RowView view) {
+        ClusterVersion version = VersionRow.read(view);
+        if (!state.folder().clusterVersion().isAtLeast(version)) {
+            state.folder().recordVersion(version);
+            LOG.atInfo().addKeyValue("version", version).log("cluster version raised");
+        }
     }
 
     private void advance(TermIndex entry) {
@@ -171,6 +185,9 @@ public final class StoreStateMachine extends BaseStateMachine {
         StateTransition.Result result;
         try (var write = new EntryWrite(rows)) {
             result = write.apply(entries);
+            if (!state.folder().clusterVersion().isAtLeast(ClusterVersion.CURRENT)) {
+                recordVersion(result.changes());
+            }
             result.changes().put(Applied.ROW, Applied.encode(at));
             state.write(write, result.changes());
             for (StateTransition.LeaseChange change : result.leases()) {

@@ -17,6 +17,16 @@ public record Call<Q, A>(int kind, Codec<Q> request, Codec<A> reply) {
         }
     }
 
+    /** Whether a failure says that the peer's build does not have this call. */
+    public boolean isUnknownTo(IOException failure) {
+        return String.valueOf(failure.getMessage()).endsWith(unknown(kind));
+    }
+
+    /** The text is part of the protocol: all releases send it. */
+    static String unknown(int kind) {
+        return "this version knows no call of kind " + kind;
+    }
+
     /** Between a message and its bytes. */
     public record Codec<T>(Function<T, byte[]> encoder, Decoder<T> decoder) {
         /** For what is sent as a {@code T}. */

@@ -123,6 +123,13 @@ public final class Calls {
                                     ClientProtoUtils::toTransferLeadershipRequest),
                     CLIENT_REPLY);
 
+    /** The cluster versions that the named member supports. */
+    public static final Call<String, MemberVersion> VERSION =
+            new Call<>(
+                    11,
+                    new Codec<>(Bytes::array, Bytes::wrap).map(Bytes::utf8, Bytes::toUtf8),
+                    new Codec<>(MemberVersion::encode, MemberVersion::decode));
+
     private Calls() {}
 
     private static <T extends MessageLite> Codec<T> proto(Parser<T> parser) {

@@ -40,7 +40,7 @@ public final class Routes {
         try {
             Handler<Frame, Frame> handler = handlers.get(request.kind());
             if (handler == null) {
-                throw new ProtocolException("this version knows no call of kind " + request.kind());
+                throw new ProtocolException(Call.unknown(request.kind()));
             }
             return handler.answer(request).exceptionally(Failures::encode);
         } catch (IOException | RuntimeException e) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.TestGroup;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DiskSpace;
@@ -63,7 +64,9 @@ class ServedCallsTest {
         parts =
                 RpcParts.of(
                         peers.config(peers.ids().getFirst()),
-                        new StoreMetrics(new MetricRegistry(), () -> 0, () -> new DiskSpace(0, 0)));
+                        new StoreMetrics(new MetricRegistry(), () -> 0, () -> new DiskSpace(0, 0)),
+                        () -> ClusterVersion.CURRENT,
+                        false);
         group = RaftSettings.groupId(parts.config());
         rpc =
                 new StoreServerRpc(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.TestGroup;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
@@ -87,7 +88,9 @@ final class TestFollower implements AutoCloseable {
                         .setServerId(self().getId())
                         .setGroup(first)
                         .setProperties(properties)
-                        .setParameters(RpcParts.of(config, metrics).parameters())
+                        .setParameters(
+                                RpcParts.of(config, metrics, () -> ClusterVersion.CURRENT, false)
+                                        .parameters())
                         .setOption(RaftStorage.StartupOption.FORMAT)
                         .setStateMachine(stateMachine)
                         .build();

@@ -1,0 +1,124 @@
+package io.trireme.store.ratis;
+
+import io.trireme.store.ClusterVersion;
+import io.trireme.store.Members.Member;
+import io.trireme.store.StoreActivity;
+import io.trireme.store.StoreException;
+import io.trireme.store.VersionOutcome;
+import io.trireme.store.core.Command;
+import io.trireme.store.core.CommandOutcome;
+import io.trireme.store.ratis.membership.VersionPlan;
+import io.trireme.store.ratis.transport.MemberVersion;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Raises the cluster version, on the leader. Every member is asked right before the command is
+ * proposed, since any of them may have been rolled back, and the membership is frozen meanwhile.
+ */
+final class VersionUpgrade {
+    private static final Logger LOG = LoggerFactory.getLogger(VersionUpgrade.class);
+
+    /** Short, so that a new cluster has its version before it has clients. */
+    private static final Duration INTERVAL = Duration.ofMillis(100);
+
+    private final RaftMember member;
+    private final Supplier<ClusterVersion> version;
+    private final Function<Command, CommandOutcome> proposer;
+
+    VersionUpgrade(
+            RaftMember member,
+            Supplier<ClusterVersion> version,
+            Function<Command, CommandOutcome> proposer) {
+        this.member = member;
+        this.version = version;
+        this.proposer = proposer;
+    }
+
+    /** Starts raising the version whenever that is due. */
+    Rounds watch(String self, Consumer<Throwable> onFault) {
+        return Rounds.start("store-" + self + "-version", INTERVAL, () -> round(self), onFault);
+    }
+
+    private void round(String self) {
+        if (version.get().isAtLeast(ClusterVersion.CURRENT) || !member.leadership().leads()) {
+            return;
+        }
+        try {
+            MemberVersion own = member.versions().report(self);
+            if (!own.settled() && !own.founder()) {
+                return;
+            }
+            List<Member> members = member.members().all();
+            VersionPlan plan = askAll(members);
+            if (plan.isDue() && !version.get().isAtLeast(plan.target())) {
+                raise(members, plan.target());
+            }
+        } catch (IOException | StoreException e) {
+            LOG.atDebug().setCause(e).log("cluster version not raised; will retry");
+        }
+    }
+
+    /** Raises the version without waiting for it to be due. */
+    VersionOutcome finish() {
+        if (version.get().isAtLeast(ClusterVersion.CURRENT)) {
+            return new VersionOutcome.Reached(version.get());
+        }
+        if (!member.leadership().leads()) {
+            return new VersionOutcome.Rejected("this member is not the Raft leader");
+        }
+        try {
+            List<Member> members = member.members().all();
+            List<String> old = askAll(members).olderThan(ClusterVersion.CURRENT);
+            return old.isEmpty()
+                    ? raise(members, ClusterVersion.CURRENT)
+                    : new VersionOutcome.Rejected(
+                            "upgrade these members first: " + String.join(", ", old));
+        } catch (IOException e) {
+            return new VersionOutcome.Rejected(e.getMessage());
+        }
+    }
+
+    private VersionPlan askAll(List<Member> members) throws IOException {
+        if (members.isEmpty()) {
+            throw new IOException("this member is stopping");
+        }
+        var reports = new TreeMap<String, MemberVersion>();
+        for (Member one : members) {
+            try {
+                reports.put(one.id(), member.versions().ask(one.id(), one.address()));
+            } catch (IOException e) {
+                throw new IOException(
+                        "the version of member %s is unknown (%s); bring it back or remove it"
+                                .formatted(one.id(), e.getMessage()),
+                        e);
+            }
+        }
+        return new VersionPlan(reports);
+    }
+
+    private VersionOutcome raise(List<Member> asked, ClusterVersion target) {
+        var changing = new VersionOutcome.Rejected("a membership change is in progress");
+        if (member.activities().contains(StoreActivity.MEMBERSHIP_CHANGE)) {
+            return changing;
+        }
+        return member.changes()
+                .whileFrozen(
+                        () -> member.members().all().equals(asked) ? propose(target) : changing)
+                .orElse(changing);
+    }
+
+    private VersionOutcome propose(ClusterVersion target) {
+        CommandOutcome outcome = proposer.apply(new Command.RaiseVersion(target)).requireAnswer();
+        return new VersionOutcome.Reached(((CommandOutcome.VersionRaised) outcome).version());
+    }
+}

@@ -1,0 +1,160 @@
+package io.trireme.store.ratis;
+
+import static io.trireme.store.ClusterVersion.CURRENT;
+import static io.trireme.store.ClusterVersion.INITIAL;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.store.Backup;
+import io.trireme.store.ClusterVersion;
+import io.trireme.store.MembershipOutcome;
+import io.trireme.store.Revision;
+import io.trireme.store.VersionOutcome;
+import io.trireme.store.backup.BackupOrigin;
+import io.trireme.store.backup.BackupReader;
+import io.trireme.store.backup.BackupWriter;
+import io.trireme.store.core.RowView;
+import io.trireme.store.memory.InMemoryRows;
+import io.trireme.store.ratis.config.StoreLimits;
+import io.trireme.store.ratis.config.StoreUpkeep;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+class ClusterVersionIT {
+    @TempDir private Path directory;
+
+    @Test
+    void aNewClusterHasTheCurrentVersionInItsDirectoryAndItsBackups() throws IOException {
+        try (var group = group(Optional.empty(), 1).openAll()) {
+            String id = group.ids().getFirst();
+            awaitCurrent(group);
+            assertEquals("trireme-store 5", format(group, id));
+            assertEquals(CURRENT, backupVersion(group.store(id)));
+            group.close(id);
+            assertEquals(CURRENT, group.open(id).clusterVersion());
+        }
+    }
+
+    @Test
+    void aHeldVersionIsRaisedOnRequestOnceEveryMemberResponds() throws IOException {
+        try (var group = restored(Optional.empty(), 3, initialBackup())) {
+            String follower = group.follower();
+            RatisStore leader = group.store(group.awaitLeader());
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .until(() -> leader.currentRevision() != null);
+            assertEquals("trireme-store 4", format(group, follower));
+            assertEquals(INITIAL, backupVersion(leader));
+            assertInstanceOf(
+                    VersionOutcome.Rejected.class, group.store(follower).raiseClusterVersion());
+
+            group.close(follower);
+            awaitOutcome(group, "the version of member " + follower + " is unknown");
+            assertEquals(INITIAL, leader.clusterVersion());
+
+            group.open(follower);
+            awaitOutcome(group, new VersionOutcome.Reached(CURRENT).toString());
+            awaitCurrent(group);
+            assertEquals("trireme-store 5", format(group, follower));
+
+            var planned = leader.members().dryRun().remove(follower);
+            assertEquals(
+                    2, assertInstanceOf(MembershipOutcome.Changed.class, planned).members().size());
+            assertEquals(3, leader.members().all().size());
+        }
+    }
+
+    @Test
+    void anUpgradedClusterRaisesItsVersionAfterTheDelay() throws IOException {
+        try (var group = restored(Optional.of(Duration.ofMillis(200)), 1, initialBackup())) {
+            awaitCurrent(group);
+        }
+    }
+
+    @Test
+    void aRestoredAndARecoveredClusterKeepTheVersion() throws IOException {
+        Path fixture = directory.resolve("fixture");
+        try (var content = getClass().getResourceAsStream("/formats/cluster-version-2.backup")) {
+            Files.copy(content, fixture);
+        }
+        var second = new ClusterVersion(2);
+        try (var group = restored(Optional.empty(), 1, fixture)) {
+            String id = group.ids().getFirst();
+            assertEquals(second, group.store(id).clusterVersion());
+            assertEquals("trireme-store 5", format(group, id));
+            group.close(id);
+            try (var survivor = SurvivingMember.open(group.dataFolder(id))) {
+                var recovered =
+                        survivor.backup(
+                                directory.resolve("scratch"),
+                                directory.resolve("recovered"),
+                                Instant.EPOCH);
+                assertEquals(second, recovered.backup().clusterVersion());
+                assertTrue(recovered.backup().keys() > 0);
+            }
+        }
+    }
+
+    private TestGroup group(Optional<Duration> delay, int size) {
+        var upkeep =
+                new StoreUpkeep(
+                        StoreUpkeep.DEFAULT.quota(), StoreUpkeep.DEFAULT.retention(), delay);
+        return new TestGroup(directory, StoreLimits.DEFAULT, upkeep, size);
+    }
+
+    private TestGroup restored(Optional<Duration> delay, int size, Path backup) throws IOException {
+        TestGroup group = group(delay, size);
+        for (String id : group.ids()) {
+            RestoredMember.make(group.config(id), backup, new Revision(1_000));
+        }
+        return group.openAll();
+    }
+
+    /** Members that are restored from it are like those of an upgraded cluster. */
+    private Path initialBackup() throws IOException {
+        Path file = directory.resolve("initial");
+        try (var out = Files.newOutputStream(file);
+                RowView empty = new InMemoryRows().view()) {
+            BackupWriter.write(empty, new BackupOrigin("old", "old", Instant.EPOCH, true), out);
+        }
+        return file;
+    }
+
+    private ClusterVersion backupVersion(RatisStore store) throws IOException {
+        Path file = directory.resolve("backup");
+        try (Backup backup = store.backup()) {
+            Files.copy(backup.content(), file);
+        }
+        return BackupReader.verify(file).clusterVersion();
+    }
+
+    private static void awaitOutcome(TestGroup group, String text) {
+        await().atMost(Duration.ofMinutes(1))
+                .until(
+                        () -> group.store(group.awaitLeader()).raiseClusterVersion().toString(),
+                        outcome -> outcome.contains(text));
+    }
+
+    private static void awaitCurrent(TestGroup group) {
+        await().atMost(Duration.ofMinutes(1))
+                .until(
+                        () ->
+                                group.open().stream()
+                                        .allMatch(s -> s.clusterVersion().equals(CURRENT)));
+    }
+
+    private static String format(TestGroup group, String id) throws IOException {
+        return Files.readAllLines(group.dataFolder(id).resolve("member")).getFirst();
+    }
+}
