@@ -12,7 +12,7 @@
   <description>Faults against real processes, histories checked</description>
   <properties>
     <!-- Scenarios that verify leaves out; the profile chaos runs them too. -->
-    <faults.groups.excluded>chaos,overload</faults.groups.excluded>
+    <faults.groups.excluded>chaos,overload,upgrade</faults.groups.excluded>
   </properties>
   <dependencies>
     <!-- Not for its classes: what `./trireme` runs must be packaged before the tests start it. -->

@@ -84,6 +84,10 @@ etcd-bind: 127.0.0.1:2379
 # auto-compaction-mode: periodic
 # auto-compaction-retention: 5m
 
+# After an upgrade, the cluster version is raised once every server has run for this long; then none can be
+# rolled back. With never, it waits for `trireme upgrade finish`.
+# upgrade-finish-after: 10m
+
 # Static bearer tokens, one `token,user,uid,"group1,group2"` per line. Optional.
 # token-file: /etc/trireme/tokens.csv
 

@@ -35,6 +35,7 @@ import io.trireme.deploy.status.EtcdCallMetrics;
 import io.trireme.deploy.status.EtcdMetrics;
 import io.trireme.deploy.status.StatusRoutes;
 import io.trireme.deploy.status.StoreReadiness;
+import io.trireme.deploy.status.VersionMetrics;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.etcd.EtcdConfig;
 import io.trireme.store.etcd.EtcdLimits;
@@ -101,7 +102,10 @@ public final class ControlPlane implements AutoCloseable {
         certificates.onChange(config.raftCertificate(), store::reloadTls);
         var sources =
                 new ArrayList<MetricSource>(
-                        List.of(new EtcdMetrics(store), certificates.metrics()));
+                        List.of(
+                                new EtcdMetrics(store),
+                                new VersionMetrics(store),
+                                certificates.metrics()));
         scheduler.metrics().ifPresent(sources::add);
         config.etcd()
                 .map(door -> parts.add(EtcdServer.open(etcdConfig(config, door), store)))

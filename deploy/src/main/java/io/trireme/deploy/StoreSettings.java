@@ -2,6 +2,7 @@ package io.trireme.deploy;
 
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SpaceSettings;
+import io.trireme.deploy.config.UpgradeSettings;
 import io.trireme.store.core.HistoryRetention;
 import io.trireme.store.core.SpaceQuota;
 import io.trireme.store.ratis.config.StoreConfig;
@@ -29,7 +30,7 @@ public final class StoreSettings {
                                         config.raftCa(),
                                         config.raftCertificate(),
                                         config.raftKey()))
-                        .with(upkeep(config.space()));
+                        .with(upkeep(config.space(), config.upgrade()));
         return config.join() ? member.joining(door(config)) : member;
     }
 
@@ -39,12 +40,13 @@ public final class StoreSettings {
                 .map(address -> "https://" + address);
     }
 
-    private static StoreUpkeep upkeep(SpaceSettings space) {
+    private static StoreUpkeep upkeep(SpaceSettings space, UpgradeSettings upgrade) {
         Optional<HistoryRetention> byAge =
                 space.historyAge().map(age -> new HistoryRetention.Age(age.toMillis()));
         HistoryRetention retention =
                 byAge.or(() -> space.historyRevisions().map(HistoryRetention.Revisions::new))
                         .orElseGet(HistoryRetention.Everything::new);
-        return new StoreUpkeep(new SpaceQuota(space.quotaBytes()), retention);
+        return new StoreUpkeep(
+                new SpaceQuota(space.quotaBytes()), retention, upgrade.finishAfter());
     }
 }

@@ -15,6 +15,7 @@ import io.trireme.deploy.command.StatusCommand;
 import io.trireme.deploy.command.StoreCommand;
 import io.trireme.deploy.command.TokenCommand;
 import io.trireme.deploy.command.UpCommand;
+import io.trireme.deploy.command.UpgradeCommand;
 import io.trireme.deploy.config.ConfigException;
 
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -38,6 +39,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             LogsCommand.class,
             ImageCommand.class,
             StoreCommand.class,
+            UpgradeCommand.class,
             PkiCommand.class,
             CertificatesCommand.class,
             ServerCommand.class,

@@ -56,7 +56,9 @@ final class NightlyScriptTest {
                         "simulation passed",
                         "fuzz passed",
                         "chaos FAILED",
+                        "overload FAILED",
                         "restarts passed",
+                        "upgrade passed",
                         "random-faults passed"),
                 summary.stream()
                         .skip(1)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.store.Bytes;
 import io.trireme.store.RangeOutcome;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,8 +66,28 @@ final class StoreMemberIT {
 
             assertRuns("store", "member", dir, "remove", "server-3", "--dry-run");
             assertPrinted("Voting members: 2, quorum: 2 .previously 3 and 2..");
+            assertPrinted("server-3 would be removed .*");
             assertEquals(3, first.members().all().size());
             members.close("server-3");
+            command.assertSaid(
+                    1,
+                    "would not form a quorum after this change; nothing was changed",
+                    "store",
+                    "member",
+                    dir,
+                    "remove",
+                    "server-2",
+                    "--dry-run");
+            command.assertSaid(
+                    1,
+                    "would not form a quorum after this change; nothing was changed",
+                    "store",
+                    "member",
+                    dir,
+                    "remove",
+                    "server-2");
+            assertFalse(
+                    command.out.toString().contains("server-2 was removed"), command.out::toString);
             PrivateFolder.delete(cluster.resolve("server-3/data"));
             assertRuns("store", "member", dir, "remove", "server-3");
             assertEquals(2, first.members().all().size());
@@ -79,7 +101,8 @@ final class StoreMemberIT {
                     "add",
                     "server-3");
             RatisStore fresh = members.open("server-3", "--join=true");
-            assertRuns("store", "member", dir, "add", "server-3", "--dry-run");
+            assertRuns("store", "member", dir, "add", "server-3", "--dry-run", "-o", "json");
+            assertPrinted(" *\"learner\" : true");
             assertEquals(2, first.members().all().size());
             assertRuns("store", "member", dir, "add", "server-3");
             assertPrinted("server-3 .* https://127\\.0\\.0\\.1:\\d+ .* learner");
@@ -89,6 +112,33 @@ final class StoreMemberIT {
             command.assertSaid(
                     EXIT_CONFIG, "x is not a member", "store", "member", dir, "remove", "x");
         }
+    }
+
+    @Test
+    void aTimeoutIsUnknown() throws IOException {
+        Path cluster = folder.resolve("cluster");
+        var config = LocalCluster.forThisProcess(cluster, 1).configuration("server-1");
+        String file = "--config=" + cluster.resolve("server-1/server.yaml");
+        try (var etcd = new ServerSocket();
+                var api = new ServerSocket()) {
+            etcd.bind(config.etcd().orElseThrow().bind().socketAddress());
+            api.bind(config.apiBind().socketAddress());
+            command.assertSaid(
+                    1,
+                    "the state of the cluster is unknown",
+                    "store",
+                    "member",
+                    file,
+                    "remove",
+                    "server-1",
+                    "--timeout=200ms");
+            assertEquals(1, command.run("status", file, "--timeout=200ms"));
+            assertPrinted("server-1 .* unknown +unknown .*");
+            assertPrinted("quorum unknown: .*");
+        }
+        assertEquals(1, command.run("status", file, "--timeout=60s"));
+        assertPrinted("server-1 .* no +down .*");
+        command.assertSaid(1, "no server is running", "store", "member", file, "list");
     }
 
     @Test

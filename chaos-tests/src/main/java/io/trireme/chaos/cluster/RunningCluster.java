@@ -94,20 +94,21 @@ public final class RunningCluster implements AutoCloseable {
         return up(script, Files.createTempDirectory("trireme-cluster-"), servers, nodes, "hollow");
     }
 
-    private static RunningCluster up(
+    /** Starts a cluster whose commands are those of a given script. */
+    public static RunningCluster up(
             TriremeScript script, Path root, int servers, int nodes, String runtime)
             throws IOException, InterruptedException {
         var cluster = new RunningCluster(script, root.toAbsolutePath());
         Runtime.getRuntime().addShutdownHook(cluster.atExit);
-        var result =
-                cluster.trireme(
-                        "up",
-                        "--servers=" + servers,
-                        "--nodes=" + nodes,
-                        "--runtime=" + runtime,
-                        WAIT,
-                        // Not the usual port: two clusters that start at once would both want it.
-                        "--port=0");
+        // Not the usual port: two clusters that start at once would both want it.
+        var options =
+                new ArrayList<>(
+                        List.of("--servers=" + servers, "--nodes=" + nodes, WAIT, "--port=0"));
+        // The first release has only hollow nodes, and no such option.
+        if (!runtime.equals("hollow")) {
+            options.add("--runtime=" + runtime);
+        }
+        var result = cluster.trireme("up", options.toArray(String[]::new));
         if (!result.success()) {
             var failure = new AssertionError(result.describe() + cluster.lastLogLines());
             try {
@@ -138,6 +139,13 @@ public final class RunningCluster implements AutoCloseable {
     public Result trireme(String command, String... options)
             throws IOException, InterruptedException {
         return trireme.run(arguments(command, options));
+    }
+
+    /** The same cluster, with the commands of another build. {@link #close} leaves it running. */
+    public RunningCluster with(TriremeScript build) {
+        var view = new RunningCluster(build, root);
+        view.closed = true;
+        return view;
     }
 
     /** Starts one that does not end by itself. */

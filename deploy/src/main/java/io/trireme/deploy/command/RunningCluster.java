@@ -1,7 +1,11 @@
 package io.trireme.deploy.command;
 
+import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.pki.ClusterPki.ClientFiles;
+import io.trireme.deploy.status.StatusReader;
 
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -9,8 +13,11 @@ import picocli.CommandLine.ScopeType;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+
+import javax.net.ssl.SSLContext;
 
 /** The options of commands that ask a running cluster: the local one, or a server's. */
 final class RunningCluster {
@@ -57,5 +64,20 @@ final class RunningCluster {
     EtcdDoors doors() throws IOException {
         Optional<ServerConfig> server = server();
         return server.isPresent() ? EtcdDoors.of(server.get()) : EtcdDoors.of(local());
+    }
+
+    StatusReader statusReader(Duration timeout) throws IOException {
+        Optional<ServerConfig> server = server();
+        if (server.isPresent()) {
+            ClientFiles admin = ClusterPki.admin(server.get().pkiDir());
+            return StatusReader.of(
+                    server.get(), tls(admin.require("copy the operator's admin.* there")), timeout);
+        }
+        LocalCluster local = local();
+        return StatusReader.of(local, tls(local.admin()), timeout);
+    }
+
+    private static SSLContext tls(ClientFiles admin) {
+        return TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
     }
 }

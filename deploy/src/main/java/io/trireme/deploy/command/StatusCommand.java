@@ -1,10 +1,5 @@
 package io.trireme.deploy.command;
 
-import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.pki.ClusterPki.ClientFiles;
 import io.trireme.deploy.status.LocalNodeStatus;
 import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.status.StatusTable;
@@ -19,35 +14,24 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-
-import javax.net.ssl.SSLContext;
 
 /** Shows who leads what; exit code 0 if all servers are ready and all local nodes run, else 1. */
 @Command(
         name = "status",
         description = {
-            "Shows the leaders, and each server's readiness and replication lag.",
+            "Shows the leaders, and each server's readiness, replication lag and version.",
             "Servers respond from memory, so this works without a quorum; the output then shows",
             "how old the data is. Exits with 1 when a server is not ready, or a process of a",
             "local cluster's real node is down."
         },
         mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
-    /** How {@code status} prints. */
-    enum Output {
-        table,
-        json
-    }
-
     @Spec private CommandSpec spec;
     @Mixin private RunningCluster cluster;
 
-    @Option(
-            names = {"-o", "--output"},
-            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
-    private Output output = Output.table;
+    @Mixin private ReportFormat output;
+    @Mixin private TimeoutOption timeout;
 
     @Option(
             names = {"-w", "--watch"},
@@ -58,7 +42,7 @@ public final class StatusCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         var clock = InstantSource.system();
         var out = spec.commandLine().getOut();
-        try (var reader = reader()) {
+        try (var reader = cluster.statusReader(timeout.orElse(StatusReader.TIMEOUT))) {
             while (true) {
                 var status = reader.read();
                 List<LocalNodeStatus> nodes =
@@ -66,11 +50,10 @@ public final class StatusCommand implements Callable<Integer> {
                                 ? LocalNodeStatus.of(cluster.local())
                                 : List.of();
                 out.println(
-                        switch (output) {
-                            case json -> status.toJson(clock.instant(), nodes);
-                            case table -> StatusTable.of(status, clock.instant());
-                        });
-                if (output == Output.table && !nodes.isEmpty()) {
+                        output.isJson()
+                                ? status.toJson(clock.instant(), nodes)
+                                : StatusTable.of(status, clock.instant()));
+                if (!output.isJson() && !nodes.isEmpty()) {
                     out.println(StatusTable.ofNodes(nodes));
                 }
                 out.flush();
@@ -82,20 +65,5 @@ public final class StatusCommand implements Callable<Integer> {
                 Thread.sleep(Duration.ofSeconds(1));
             }
         }
-    }
-
-    private StatusReader reader() throws IOException {
-        Optional<ServerConfig> server = cluster.server();
-        if (server.isPresent()) {
-            ClientFiles admin = ClusterPki.admin(server.get().pkiDir());
-            return StatusReader.of(
-                    server.get(), tls(admin.require("copy the operator's admin.* there")));
-        }
-        LocalCluster local = cluster.local();
-        return StatusReader.of(local, tls(local.admin()));
-    }
-
-    private static SSLContext tls(ClientFiles admin) {
-        return TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
     }
 }

@@ -4,8 +4,7 @@ import io.trireme.deploy.cluster.ClusterLayout;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
-import io.trireme.store.Members;
-import io.trireme.store.etcd.EtcdTls;
+import io.trireme.store.etcd.MemberCallException;
 import io.trireme.store.etcd.MembersClient;
 import io.trireme.store.etcd.MembersClient.Listed;
 
@@ -17,10 +16,11 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -53,9 +53,9 @@ public final class StoreMemberCommand implements Runnable {
             name = "list",
             description = "Lists the members; needs a quorum.",
             mixinStandardHelpOptions = true)
-    int list() throws IOException {
-        try (var client = connect()) {
-            print(client.list());
+    int list(@Mixin ReportFormat output, @Mixin TimeoutOption timeout) throws IOException {
+        try (var client = connect(timeout)) {
+            report(output).list(client.list());
             return 0;
         }
     }
@@ -65,7 +65,7 @@ public final class StoreMemberCommand implements Runnable {
             description = {
                 "Adds a server that is waiting to join.",
                 "Start it first with an empty data directory and join: true. It receives all data",
-                "and is a learner, without a vote, until it is promoted."
+                "and is a learner, without a vote, until it is promoted. --timeout does not limit the copy."
             },
             mixinStandardHelpOptions = true)
     int add(
@@ -79,34 +79,44 @@ public final class StoreMemberCommand implements Runnable {
                     String peer,
             @Option(names = "--voter", description = "promote it as soon as it has caught up")
                     boolean voter,
-            @Option(names = "--dry-run", description = "print what would be done, and exit")
-                    boolean dryRun)
+            @Mixin ChangeOptions options)
             throws IOException {
         String address = peer == null ? addressOf(name) : requireAddress(peer);
-        try (var client = connect()) {
-            List<Listed> members = client.list();
-            say(
-                    "%s at %s will be added to the cluster as a %s."
-                            .formatted(name, address, part(!voter)));
-            say("It must be running with an empty data directory and join: true.");
-            if (!voter) {
-                say("It receives a copy of all data, and has no vote until it is promoted.");
-            }
-            quorum(members, voter ? 1 : 0);
-            if (ends(dryRun)) {
-                return 0;
-            }
-            Listed added = add(client, address, !voter);
+        try (var client = connect(options.timeout)) {
+            List<Listed> before = client.list();
+            Optional<Listed> planned =
+                    check(
+                            client,
+                            options,
+                            dryRun -> dryRun.add(address, !voter, options.timeout.orElse(LIMIT)));
+            planned.ifPresent(waiting -> requireName(waiting, name));
+            Listed added = options.dryRun ? planned.orElseThrow() : add(client, address, !voter);
+            var report = report(options.output);
+            report.say(
+                    "%s at %s %s added to the cluster as a %s."
+                            .formatted(
+                                    added.member().id(),
+                                    address,
+                                    options.verb(),
+                                    MemberReport.role(!voter)));
+            List<Listed> after = new ArrayList<>(before);
+            after.add(added);
+            after.sort(Comparator.comparing(listed -> listed.member().id()));
+            report.changed(before, after, options.dryRun);
             if (!added.member().id().equals(name)) {
-                say(
-                        "The server at %s is not %s: %s was added. To undo that: store member remove %s"
-                                .formatted(
-                                        address, name, added.member().id(), added.member().id()));
-                print(client.list());
-                return 1;
+                throw new IOException(
+                        "the server at %s is not %s; to undo this: store member remove %s"
+                                .formatted(address, name, added.member().id()));
             }
-            print(client.list());
             return 0;
+        }
+    }
+
+    private static void requireName(Listed waiting, String name) {
+        if (!waiting.member().id().equals(name)) {
+            throw new ConfigException(
+                    "the server at %s is %s, not %s"
+                            .formatted(waiting.member().address(), waiting.member().id(), name));
         }
     }
 
@@ -119,16 +129,20 @@ public final class StoreMemberCommand implements Runnable {
                 try {
                     return added.get(PROGRESS_SECONDS, TimeUnit.SECONDS);
                 } catch (TimeoutException _) {
-                    say(
-                            "It is still receiving its copy of the data (%d s so far)."
-                                    .formatted(
-                                            TimeUnit.NANOSECONDS.toSeconds(
-                                                    System.nanoTime() - begun)));
-                    spec.commandLine().getOut().flush();
+                    spec.commandLine()
+                            .getErr()
+                            .println(
+                                    "It is still receiving its copy of the data (%d s so far)."
+                                            .formatted(
+                                                    TimeUnit.NANOSECONDS.toSeconds(
+                                                            System.nanoTime() - begun)));
+                    spec.commandLine().getErr().flush();
                 }
             }
         } catch (ExecutionException e) {
-            throw new IOException(e.getCause().getMessage(), e);
+            throw e.getCause() instanceof MemberCallException failure
+                    ? MemberConnection.ofChange(failure)
+                    : new IOException(e.getCause().getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted; check the result with store member list", e);
@@ -141,20 +155,18 @@ public final class StoreMemberCommand implements Runnable {
             mixinStandardHelpOptions = true)
     int promote(
             @Parameters(paramLabel = "NAME", description = "the server's name") String name,
-            @Option(names = "--dry-run", description = "print what would be done, and exit")
-                    boolean dryRun)
+            @Mixin ChangeOptions options)
             throws IOException {
-        try (var client = connect()) {
+        try (var client = connect(options.timeout)) {
             List<Listed> members = client.list();
             Listed learner = require(members, name);
             if (!learner.member().learner()) {
                 throw new ConfigException(name + " is already a voting member");
             }
-            say("%s will be promoted to a voting member if it has caught up.".formatted(name));
-            quorum(members, 1);
-            if (!ends(dryRun)) {
-                print(client.promote(learner.number()));
-            }
+            List<Listed> after = change(client, options, via -> via.promote(learner.number()));
+            var report = report(options.output);
+            report.say("%s %s promoted to a voting member.".formatted(name, options.verb()));
+            report.changed(members, after, options.dryRun);
             return 0;
         }
     }
@@ -174,20 +186,21 @@ public final class StoreMemberCommand implements Runnable {
                             required = true,
                             description = "its new Raft peer address")
                     String peer,
-            @Option(names = "--dry-run", description = "print what would be done, and exit")
-                    boolean dryRun)
+            @Mixin ChangeOptions options)
             throws IOException {
         String address = requireAddress(peer);
-        try (var client = connect()) {
-            Listed member = require(client.list(), name);
-            say(
-                    "%s will be reached at %s instead of %s."
-                            .formatted(name, address, member.member().address()));
-            say("It is cut off from the others until it is started at its new address: change its");
-            say("configuration and restart it now.");
-            if (!ends(dryRun)) {
-                print(client.update(member.number(), address));
-            }
+        try (var client = connect(options.timeout)) {
+            List<Listed> members = client.list();
+            Listed member = require(members, name);
+            List<Listed> after =
+                    change(client, options, via -> via.update(member.number(), address));
+            var report = report(options.output);
+            report.say(
+                    "The address of %s %s changed from %s to %s."
+                            .formatted(name, options.verb(), member.member().address(), address));
+            report.say(
+                    "A member is cut off from the others until it is restarted at its new address.");
+            report.changed(members, after, options.dryRun);
             return 0;
         }
     }
@@ -198,67 +211,80 @@ public final class StoreMemberCommand implements Runnable {
             mixinStandardHelpOptions = true)
     int remove(
             @Parameters(paramLabel = "NAME", description = "the server's name") String name,
-            @Option(names = "--dry-run", description = "print what would be done, and exit")
-                    boolean dryRun)
+            @Mixin ChangeOptions options)
             throws IOException, InterruptedException {
-        try (var client = connect()) {
+        try (var client = connect(options.timeout)) {
             List<Listed> members = client.list();
             Listed member = require(members, name);
-            if (!member.member().learner() && voters(members) == 1) {
+            if (!member.member().learner() && MemberReport.voters(members) == 1) {
                 throw new ConfigException("there is no other voting member");
             }
-            say("%s will be removed from the cluster permanently.".formatted(name));
-            if (member.member().learner()) {
-                say("It is not notified: stop its server yourself, unless `up` started it.");
-                say("Its data directory cannot be reused.");
-            } else {
-                say(
-                        "Its server stops within seconds; if it is the leader, it transfers leadership first.");
-                say("Its data directory cannot be reused.");
-            }
-            quorum(members, member.member().learner() ? 0 : -1);
-            if (!ends(dryRun)) {
-                print(client.remove(member.number()));
-                stopIfLocal(name);
+            List<Listed> after = change(client, options, via -> via.remove(member.number()));
+            var report = report(options.output);
+            report.say(
+                    "%s %s removed from the cluster permanently.".formatted(name, options.verb()));
+            report.say(
+                    member.member().learner()
+                            ? "A removed learner is not notified: stop its server, unless `up` started it."
+                            : "A removed member's server stops within seconds.");
+            report.say("Its data directory cannot be reused.");
+            report.changed(members, after, options.dryRun);
+            if (!options.dryRun) {
+                stopIfLocal(name, report);
             }
             return 0;
         }
     }
 
     /** By itself it would end only when it has missed its leader, and a learner never. */
-    private void stopIfLocal(String name) throws IOException, InterruptedException {
+    private void stopIfLocal(String name, MemberReport report)
+            throws IOException, InterruptedException {
         if (cluster.server().isEmpty()) {
             LocalCluster local = cluster.local();
             try (var _ = LocalCluster.lock(local.folder())) {
                 if (local.processes().hasServer(name)) {
-                    local.processes().stop(List.of(name), this::say);
+                    local.processes().stop(List.of(name), report::say);
                 }
             }
         }
     }
 
-    /** To a server that knows a quorum; changes go to that one only, so that none is sent twice. */
-    private MembersClient connect() throws IOException {
-        EtcdDoors doors = cluster.doors();
+    private MembersClient connect(TimeoutOption timeout) throws IOException {
+        return MemberConnection.open(cluster.doors(), timeout.orElse(LIMIT));
+    }
+
+    private MemberReport report(ReportFormat output) {
+        return new MemberReport(spec.commandLine().getOut(), output.isJson());
+    }
+
+    /** Checks a change and, unless this is a dry run, makes it. */
+    private static <T> T change(MembersClient client, ChangeOptions options, Change<T> change)
+            throws IOException {
+        Optional<T> planned = check(client, options, change);
         try {
-            return doors.firstAnswer(StoreMemberCommand::openWithQuorum);
-        } catch (IOException e) {
-            throw new IOException(
-                    "no reachable server has a quorum (%s); if the quorum is permanently lost, see: store recover --help"
-                            .formatted(e.getMessage()),
-                    e);
+            return options.dryRun ? planned.orElseThrow() : change.apply(client);
+        } catch (MemberCallException e) {
+            throw MemberConnection.ofChange(e);
         }
     }
 
-    private static MembersClient openWithQuorum(InetSocketAddress door, EtcdTls tls)
-            throws IOException {
-        var client = MembersClient.open(door, tls, LIMIT);
+    /**
+     * Has the server check a change. Empty if it is too old for that and the change is to be made.
+     */
+    private static <T> Optional<T> check(
+            MembersClient client, ChangeOptions options, Change<T> change) throws IOException {
         try {
-            client.list();
-            return client;
-        } catch (IOException e) {
-            client.close();
-            throw e;
+            return Optional.of(change.apply(client.dryRun()));
+        } catch (MemberCallException e) {
+            if (e.kind() != MemberCallException.Kind.UNSUPPORTED) {
+                throw new IOException(e.getMessage() + "; nothing was changed", e);
+            }
+            if (options.dryRun) {
+                throw new IOException(
+                        "the server is too old for --dry-run: whether it would accept the change is unknown",
+                        e);
+            }
+            return Optional.empty();
         }
     }
 
@@ -304,51 +330,20 @@ public final class StoreMemberCommand implements Runnable {
                                                         .toList()));
     }
 
-    /** Says what the change means for votes. */
-    private void quorum(List<Listed> members, int change) {
-        long now = voters(members);
-        long then = now + change;
-        String votes =
-                change == 0
-                        ? "Voting members: %d, quorum: %d (unchanged)."
-                        : "Voting members: %d, quorum: %d (previously %d and %d).";
-        say(votes.formatted(then, then / 2 + 1, now, now / 2 + 1));
+    private interface Change<T> {
+        T apply(MembersClient client) throws IOException;
     }
 
-    private static long voters(List<Listed> members) {
-        return members.stream().filter(listed -> !listed.member().learner()).count();
-    }
+    /** The options of every change. */
+    static final class ChangeOptions {
+        @Option(names = "--dry-run", description = "print what would be done, and exit")
+        private boolean dryRun;
 
-    private boolean ends(boolean dryRun) {
-        if (dryRun) {
-            say("Nothing was changed (--dry-run).");
+        @Mixin private ReportFormat output;
+        @Mixin private TimeoutOption timeout;
+
+        String verb() {
+            return dryRun ? "would be" : "was";
         }
-        spec.commandLine().getOut().flush();
-        return dryRun;
-    }
-
-    private void print(List<Listed> members) {
-        PrintWriter out = spec.commandLine().getOut();
-        String row = "%-16s  %-16s  %-22s  %-28s  %s%n";
-        out.printf(row, "NAME", "ID", "PEER", "CLIENTS", "PART");
-        for (Listed listed : members) {
-            Members.Member member = listed.member();
-            out.printf(
-                    row,
-                    member.id(),
-                    Long.toHexString(listed.number()),
-                    member.address(),
-                    member.clientUrl().orElse("-"),
-                    part(member.learner()));
-        }
-        out.flush();
-    }
-
-    private static String part(boolean learner) {
-        return learner ? "learner" : "voter";
-    }
-
-    private void say(String sentence) {
-        spec.commandLine().getOut().println(sentence);
     }
 }

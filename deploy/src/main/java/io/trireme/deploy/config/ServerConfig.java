@@ -37,6 +37,7 @@ import java.util.SortedMap;
  * @param outgoing whom the API server may call
  * @param etcd the store's door for etcd's clients; closed if empty
  * @param tokens what service account tokens say
+ * @param upgrade when the cluster version is raised
  * @param controllers which controllers run, and their times
  * @param scheduler whether the built-in scheduler runs, and its policy
  */
@@ -60,6 +61,7 @@ public record ServerConfig(
         boolean allowPrivileged,
         Set<FeatureGate> features,
         LeaseTimes leases,
+        UpgradeSettings upgrade,
         ControllerSettings controllers,
         SchedulerSettings scheduler) {
 
@@ -158,6 +160,7 @@ public record ServerConfig(
                 allowPrivileged,
                 features,
                 leases,
+                UpgradeSettings.DEFAULT,
                 controllers,
                 SchedulerSettings.DEFAULT);
     }
@@ -236,6 +239,7 @@ public record ServerConfig(
                                         "lease-renew-deadline", ElectionConfig.RENEW_DEADLINE),
                                 settings.duration(
                                         "lease-retry-period", ElectionConfig.RETRY_PERIOD)),
+                        UpgradeSettings.load(settings),
                         ControllerSettings.load(settings),
                         SchedulerSettings.load(settings));
         settings.refuseUnknown();

@@ -1,6 +1,7 @@
 package io.trireme.deploy.status;
 
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
+import io.trireme.store.ClusterVersion;
 
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** All servers, and the leaders as the best informed of them tells it. */
 public record ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseStatus> leaders) {
@@ -47,13 +49,61 @@ public record ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseS
      * a majority.
      */
     public boolean hasQuorum() {
+        return raftLeader().isPresent();
+    }
+
+    /** The leader that has a quorum; of two, the one with the later term. */
+    public Optional<ServerStatus> raftLeader() {
         return servers.stream()
-                .flatMap(server -> server.raft().stream())
-                .anyMatch(
-                        raft ->
-                                raft.role().equals("leader")
-                                        && raft.lastContact().compareTo(QuorumContact.SILENCE_MAX)
-                                                <= 0);
+                .filter(server -> server.raft().filter(ClusterStatus::leadsQuorum).isPresent())
+                .max(Comparator.comparingLong(server -> server.raft().orElseThrow().term()));
+    }
+
+    private static boolean leadsQuorum(ServerStatus.Raft raft) {
+        return raft.role().equals("leader")
+                && raft.lastContact().compareTo(QuorumContact.SILENCE_MAX) <= 0;
+    }
+
+    /** False if no leader responded and a server whose state is unknown may be one. */
+    public boolean isQuorumKnown() {
+        return hasQuorum() || count(ServerStatus.State.UNKNOWN) == 0;
+    }
+
+    long count(ServerStatus.State state) {
+        return servers.stream().filter(server -> server.state() == state).count();
+    }
+
+    /** Empty if no server responded. */
+    public Optional<Integer> clusterVersion() {
+        return highest(ServerStatus.Versions::cluster);
+    }
+
+    Optional<Integer> newestServerVersion() {
+        return highest(ServerStatus.Versions::server);
+    }
+
+    private Optional<Integer> highest(Function<ServerStatus.Versions, Integer> field) {
+        return servers.stream()
+                .flatMap(server -> server.versions().stream())
+                .map(field)
+                .max(Comparator.naturalOrder());
+    }
+
+    /** The responding servers that are older than another one. */
+    List<String> olderThanNewest() {
+        return olderThan(newestServerVersion().orElse(0));
+    }
+
+    /** The responding servers that are older than this build. */
+    public List<String> outdated() {
+        return olderThan(ClusterVersion.CURRENT.value());
+    }
+
+    private List<String> olderThan(int version) {
+        return servers.stream()
+                .filter(one -> one.versions().filter(own -> own.server() < version).isPresent())
+                .map(ServerStatus::name)
+                .toList();
     }
 
     /**
@@ -91,6 +141,8 @@ public record ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseS
             server.pid().ifPresentOrElse(pid -> one.put("pid", pid), () -> one.putNull("pid"));
             one.put("apiAddress", server.apiAddress());
             one.put("ready", server.ready());
+            one.put("state", server.state().label());
+            one.put("version", server.versions().map(ServerStatus.Versions::server).orElse(null));
             if (!server.reason().isEmpty()) {
                 one.put("reason", server.reason());
             }
@@ -119,6 +171,8 @@ public record ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseS
                                 .put("since", lease.since())
                                 .put("transitions", lease.transitions()));
         root.put("quorum", hasQuorum());
+        root.put("quorumKnown", isQuorumKnown());
+        root.put("clusterVersion", clusterVersion().orElse(null));
         asOf(now)
                 .ifPresentOrElse(
                         time -> root.put("asOf", time.toString()), () -> root.putNull("asOf"));

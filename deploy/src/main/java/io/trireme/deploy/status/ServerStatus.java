@@ -3,8 +3,11 @@ package io.trireme.deploy.status;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * One server as it sees itself, or as down.
@@ -15,6 +18,7 @@ import java.util.SortedMap;
  * @param raft empty when it did not answer
  * @param leases the holders that this server knows, by {@code controller-manager} and {@code
  *     scheduler}
+ * @param versions empty when it did not respond
  */
 public record ServerStatus(
         String name,
@@ -23,10 +27,70 @@ public record ServerStatus(
         boolean ready,
         String reason,
         Optional<Raft> raft,
-        SortedMap<String, LeaseStatus> leases) {
+        SortedMap<String, LeaseStatus> leases,
+        State state,
+        Optional<Versions> versions) {
     public ServerStatus {
         requireNonNull(name, "name");
         requireNonNull(apiAddress, "apiAddress");
+    }
+
+    /** Without versions; down if it has no {@code raft}. */
+    public ServerStatus(
+            String name,
+            Optional<Long> pid,
+            String apiAddress,
+            boolean ready,
+            String reason,
+            Optional<Raft> raft,
+            SortedMap<String, LeaseStatus> leases) {
+        this(
+                name,
+                pid,
+                apiAddress,
+                ready,
+                reason,
+                raft,
+                leases,
+                raft.isPresent() ? State.UP : State.DOWN,
+                Optional.empty());
+    }
+
+    static ServerStatus unreachable(
+            String name, Optional<Long> pid, String apiAddress, State state, String reason) {
+        return new ServerStatus(
+                name,
+                pid,
+                apiAddress,
+                false,
+                reason,
+                Optional.empty(),
+                new TreeMap<>(),
+                state,
+                Optional.empty());
+    }
+
+    /** What the request for a server's status proved. */
+    public enum State {
+        UP,
+        /** It has no process, or its port refuses connections. */
+        DOWN,
+        /** A timeout or another failure: the server may be healthy. */
+        UNKNOWN;
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * @param server the highest cluster version that the server supports
+     * @param cluster the cluster version as the server knows it
+     * @param activities such as {@code membership-change}; empty if the server does not report them
+     */
+    public record Versions(int server, int cluster, Optional<List<String>> activities) {
+        /** The first release reports none of this. */
+        static final Versions FIRST_RELEASE = new Versions(1, 1, Optional.empty());
     }
 
     /**

@@ -7,55 +7,106 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 
-/** Asks servers for documents of {@code /trireme/v1/}, each for at most {@code LIMIT}. */
+/** Asks servers for documents of {@code /trireme/v1/}. */
 final class StatusClient implements AutoCloseable {
-    /** More than a server needs: this process has just begun, on a machine that may be busy. */
-    private static final Duration LIMIT = Duration.ofSeconds(5);
-
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final HttpClient http;
+    private final Duration timeout;
 
     /**
      * @param tls the administrator's
      */
-    StatusClient(SSLContext tls) {
-        this.http = HttpClient.newBuilder().sslContext(tls).connectTimeout(LIMIT).build();
+    StatusClient(SSLContext tls, Duration timeout) {
+        this.timeout = timeout;
+        this.http = HttpClient.newBuilder().sslContext(tls).connectTimeout(timeout).build();
+    }
+
+    /** The server's port refuses connections. */
+    static final class RefusedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        RefusedException(IOException cause) {
+            super("connection refused", cause);
+        }
+    }
+
+    /** The request may or may not have reached the server. */
+    static final class NoResponseException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NoResponseException(String message, IOException cause) {
+            super(message, cause);
+        }
     }
 
     /**
-     * @throws IOException says what the server did instead: "answered 403", "does not answer: …"
+     * @throws IOException says what the server did instead, such as "returned HTTP 403"
      */
     JsonNode get(HostPort api, String path) throws IOException, InterruptedException {
+        return send("GET", api, path);
+    }
+
+    JsonNode send(String method, HostPort api, String path)
+            throws IOException, InterruptedException {
         var request =
-                HttpRequest.newBuilder(URI.create("https://" + api + path)).timeout(LIMIT).build();
+                HttpRequest.newBuilder(URI.create("https://" + api + path))
+                        .method(method, HttpRequest.BodyPublishers.noBody())
+                        .timeout(timeout)
+                        .build();
         HttpResponse<String> response;
         try {
             response = http.send(request, HttpResponse.BodyHandlers.ofString());
         } catch (IOException e) {
-            throw silent(e);
-        }
-        if (response.statusCode() != 200) {
-            throw new IOException("returned HTTP " + response.statusCode());
+            throw explain(e);
         }
         try {
-            return JSON.readTree(response.body());
+            return switch (response.statusCode()) {
+                case 200 -> JSON.readTree(response.body());
+                case 409, 503, 504 ->
+                        throw new IOException(
+                                JSON.readTree(response.body())
+                                        .path("message")
+                                        .asString("returned HTTP " + response.statusCode()));
+                default -> throw new IOException("returned HTTP " + response.statusCode());
+            };
         } catch (JacksonException e) {
-            throw silent(e);
+            throw new IOException("returned HTTP " + response.statusCode() + " without JSON", e);
         }
     }
 
-    private static IOException silent(Exception e) {
-        String why = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
-        return new IOException("not responding: " + why, e);
+    private IOException explain(IOException failure) {
+        if (failure instanceof HttpTimeoutException) {
+            return new NoResponseException(
+                    "no response within %d ms".formatted(timeout.toMillis()), failure);
+        }
+        Throwable root =
+                Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .toList()
+                        .getLast();
+        // The JDK retries a refused connection on its closed channel, and reports that instead.
+        if (failure instanceof ConnectException
+                && (root instanceof ClosedChannelException
+                        || String.valueOf(root.getMessage()).contains("refused"))) {
+            return new RefusedException(failure);
+        }
+        return new NoResponseException(
+                "no response: "
+                        + Objects.toString(root.getMessage(), root.getClass().getSimpleName()),
+                failure);
     }
 
     @Override

@@ -1,10 +1,13 @@
 package io.trireme.deploy.status;
 
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.status.ServerDiscovery.Server;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 import io.trireme.deploy.status.ServerStatus.Raft;
+import io.trireme.deploy.status.ServerStatus.State;
+import io.trireme.deploy.status.ServerStatus.Versions;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -26,6 +29,9 @@ import javax.net.ssl.SSLContext;
  * apart from a process that is not there.
  */
 public final class StatusReader implements AutoCloseable {
+    /** More than a server needs: this process has just started, on a machine that may be busy. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(5);
+
     private final ServerDiscovery census;
     private final StatusClient client;
 
@@ -40,7 +46,11 @@ public final class StatusReader implements AutoCloseable {
      * @param tls the administrator's
      */
     public static StatusReader of(LocalCluster cluster, SSLContext tls) {
-        return new StatusReader(ServerDiscovery.of(cluster), new StatusClient(tls));
+        return of(cluster, tls, TIMEOUT);
+    }
+
+    public static StatusReader of(LocalCluster cluster, SSLContext tls, Duration timeout) {
+        return new StatusReader(ServerDiscovery.of(cluster), new StatusClient(tls, timeout));
     }
 
     /**
@@ -49,7 +59,11 @@ public final class StatusReader implements AutoCloseable {
      * @param tls the administrator's
      */
     public static StatusReader of(ServerConfig config, SSLContext tls) {
-        var client = new StatusClient(tls);
+        return of(config, tls, TIMEOUT);
+    }
+
+    public static StatusReader of(ServerConfig config, SSLContext tls, Duration timeout) {
+        var client = new StatusClient(tls, timeout);
         return new StatusReader(ServerDiscovery.of(config, client), client);
     }
 
@@ -71,28 +85,70 @@ public final class StatusReader implements AutoCloseable {
 
     private ServerStatus read(Server server) throws InterruptedException {
         if (!server.down().isEmpty()) {
-            return down(server, server.down());
+            return unreachable(server, State.DOWN, server.down());
         }
         try {
             JsonNode answer = client.get(server.api(), StatusRoutes.STATUS);
             String name = answer.required("name").asString();
             return name.equals(server.name())
                     ? parse(server, answer)
-                    : down(server, "API address unknown: " + name + " responds at that address");
+                    : unreachable(
+                            server,
+                            State.UNKNOWN,
+                            "API address unknown: " + name + " responds at that address");
+        } catch (StatusClient.RefusedException e) {
+            return unreachable(server, State.DOWN, e.getMessage());
         } catch (IOException | JacksonException e) {
-            return down(server, e.getMessage());
+            return unreachable(server, State.UNKNOWN, e.getMessage());
         }
     }
 
-    private static ServerStatus down(Server server, String reason) {
-        return new ServerStatus(
-                server.name(),
-                server.pid(),
-                server.api().toString(),
-                false,
-                reason,
-                Optional.empty(),
-                new TreeMap<>());
+    /** Whether each member votes, by name, as a server knows them. */
+    public SortedMap<String, Boolean> voters(ServerStatus server)
+            throws IOException, InterruptedException {
+        var voters = new TreeMap<String, Boolean>();
+        for (JsonNode member : client.get(api(server), StatusRoutes.MEMBERS).path("members")) {
+            voters.put(
+                    member.path("name").asString(""),
+                    !member.path("role").asString("").equals("learner"));
+        }
+        return voters;
+    }
+
+    /** Has the Raft leader raise the cluster version, and returns that. */
+    public int finishUpgrade(ServerStatus leader) throws IOException, InterruptedException {
+        try {
+            return client.send("POST", api(leader), StatusRoutes.UPGRADE)
+                    .required("clusterVersion")
+                    .asInt();
+        } catch (StatusClient.NoResponseException e) {
+            throw new IOException(
+                    "%s: %s; whether the version was raised is unknown, see trireme status"
+                            .formatted(leader.name(), e.getMessage()),
+                    e);
+        } catch (IOException e) {
+            throw new IOException(leader.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static HostPort api(ServerStatus server) {
+        return HostPort.parse(server.apiAddress()).orElseThrow();
+    }
+
+    private static ServerStatus unreachable(Server server, State state, String reason) {
+        return ServerStatus.unreachable(
+                server.name(), server.pid(), server.api().toString(), state, reason);
+    }
+
+    private static Versions versions(JsonNode root) {
+        if (!root.has("version")) {
+            return Versions.FIRST_RELEASE;
+        }
+        return new Versions(
+                root.required("version").asInt(),
+                root.required("clusterVersion").asInt(),
+                Optional.of(
+                        root.path("activities").valueStream().map(JsonNode::asString).toList()));
     }
 
     private static ServerStatus parse(Server server, JsonNode root) {
@@ -125,7 +181,9 @@ public final class StatusReader implements AutoCloseable {
                                 raft.required("lag").asLong(),
                                 raft.required("revision").asLong(),
                                 raft.path("full").asBoolean(false))),
-                leases);
+                leases,
+                State.UP,
+                Optional.of(versions(root)));
     }
 
     @Override

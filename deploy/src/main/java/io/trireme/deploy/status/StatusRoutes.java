@@ -14,9 +14,11 @@ import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.registry.object.FenceTokens;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
+import io.trireme.store.VersionOutcome;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,13 +37,14 @@ import java.util.stream.Collectors;
  * {@code GET /trireme/v1/…}: {@code status}, this server as it sees itself; {@code leaders} and
  * {@code members}, the cluster as it sees it. All from memory, so that each server answers without
  * a quorum too, and says so. Guarded by RBAC as non-resource paths: the ClusterRole {@code
- * trireme:operator} may read them.
+ * trireme:operator} may read them. {@code POST /trireme/v1/upgrade} raises the cluster version.
  */
 public final class StatusRoutes implements ApiHandler {
     static final String STATUS = "/trireme/v1/status";
 
     private static final Logger log = LoggerFactory.getLogger(StatusRoutes.class);
     private static final String LEADERS = "/trireme/v1/leaders";
+    static final String UPGRADE = "/trireme/v1/upgrade";
     static final String MEMBERS = "/trireme/v1/members";
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -68,6 +71,12 @@ public final class StatusRoutes implements ApiHandler {
 
     @Override
     public ApiReply handle(ApiRequest request, RequestInfo info, User user) {
+        if (request.path().equals(UPGRADE)) {
+            if (!request.method().equals("POST")) {
+                throw new ApiStatusException(ApiStatus.methodNotAllowed());
+            }
+            return reply(finishUpgrade());
+        }
         ObjectNode document =
                 switch (request.path()) {
                     case STATUS -> status();
@@ -88,6 +97,30 @@ public final class StatusRoutes implements ApiHandler {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             throw new ApiStatusException(ApiStatus.methodNotAllowed());
         }
+        return reply(document);
+    }
+
+    private ObjectNode finishUpgrade() {
+        try {
+            return switch (store.raiseClusterVersion()) {
+                case VersionOutcome.Reached(var version) ->
+                        JSON.createObjectNode().put("clusterVersion", version.value());
+                case VersionOutcome.Rejected(var reason) ->
+                        throw new ApiStatusException(
+                                new ApiStatus(409, "Conflict", reason, Optional.empty()));
+            };
+        } catch (StoreException e) {
+            log.atWarn().setCause(e).log("cannot raise the cluster version");
+            throw new ApiStatusException(
+                    new ApiStatus(
+                            504,
+                            "Timeout",
+                            "whether the version was raised is unknown: " + e.getMessage(),
+                            Optional.empty()));
+        }
+    }
+
+    private static ApiReply reply(ObjectNode document) {
         return new ApiReply.Full(
                 200,
                 HttpHeaders.of("Content-Type", "application/json"),
@@ -112,6 +145,14 @@ public final class StatusRoutes implements ApiHandler {
         String reason = notReadyReason();
         root.put("ready", reason.isEmpty());
         root.put("reason", reason);
+        root.put("version", ClusterVersion.CURRENT.value());
+        root.put("clusterVersion", store.clusterVersion().value());
+        var activities = root.putArray("activities");
+        store.activities()
+                .forEach(
+                        one ->
+                                activities.add(
+                                        one.name().toLowerCase(Locale.ROOT).replace('_', '-')));
         root.putObject("raft")
                 .put("role", status.role().name().toLowerCase(Locale.ROOT))
                 .put("term", status.term())

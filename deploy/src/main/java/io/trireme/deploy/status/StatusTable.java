@@ -14,7 +14,10 @@ public final class StatusTable {
 
     public static String of(ClusterStatus status, Instant now) {
         var rows = new ArrayList<List<String>>();
-        rows.add(List.of("SERVER", "PID", "API", "READY", "RAFT", "TERM", "APPLIED", "LAG"));
+        rows.add(
+                List.of(
+                        "SERVER", "PID", "API", "READY", "RAFT", "TERM", "APPLIED", "LAG",
+                        "VERSION"));
         for (ServerStatus server : status.servers()) {
             var raft = server.raft();
             rows.add(
@@ -22,11 +25,14 @@ public final class StatusTable {
                             server.name(),
                             server.pid().map(String::valueOf).orElse("-"),
                             server.apiAddress(),
-                            server.ready() ? "yes" : "no",
-                            raft.map(ServerStatus.Raft::role).orElse("down"),
+                            readiness(server),
+                            raft.map(ServerStatus.Raft::role).orElse(server.state().label()),
                             raft.map(one -> String.valueOf(one.term())).orElse("-"),
                             raft.map(one -> String.valueOf(one.appliedIndex())).orElse("-"),
-                            raft.map(one -> String.valueOf(one.lag())).orElse("-")));
+                            raft.map(one -> String.valueOf(one.lag())).orElse("-"),
+                            server.versions()
+                                    .map(one -> String.valueOf(one.server()))
+                                    .orElse("-")));
         }
         var text = new StringBuilder(table(rows)).append('\n');
         rows.clear();
@@ -76,21 +82,9 @@ public final class StatusTable {
     /** What the table alone would not say. */
     private static List<String> notes(ClusterStatus status, Instant now) {
         var notes = new ArrayList<String>();
+        status.clusterVersion().ifPresent(version -> notes.add(versionNote(status, version)));
         if (!status.hasQuorum()) {
-            long answering =
-                    status.servers().stream().filter(one -> one.raft().isPresent()).count();
-            notes.add(
-                    "no quorum: %d of %d servers respond, and none is the leader; %s"
-                            .formatted(
-                                    answering,
-                                    status.servers().size(),
-                                    status.asOf(now)
-                                            .map(
-                                                    time ->
-                                                            "the data shown is "
-                                                                    + Times.age(time, now)
-                                                                    + " old")
-                                            .orElse("no cluster state is available")));
+            notes.add(quorumNote(status, now));
         }
         if (status.servers().stream()
                 .flatMap(server -> server.raft().stream())
@@ -103,6 +97,37 @@ public final class StatusTable {
                 .filter(server -> !server.ready() && !server.reason().isEmpty())
                 .forEach(server -> notes.add(server.name() + ": " + server.reason()));
         return notes;
+    }
+
+    private static String readiness(ServerStatus server) {
+        if (server.state() == ServerStatus.State.UNKNOWN) {
+            return "unknown";
+        }
+        return server.ready() ? "yes" : "no";
+    }
+
+    private static String versionNote(ClusterStatus status, int version) {
+        String note = "cluster version " + version;
+        List<String> older = status.olderThanNewest();
+        if (!older.isEmpty()) {
+            return note + "; still to upgrade: " + String.join(", ", older);
+        }
+        return status.newestServerVersion().orElse(version) > version
+                ? note + "; servers can be rolled back until it is raised (trireme upgrade finish)"
+                : note;
+    }
+
+    private static String quorumNote(ClusterStatus status, Instant now) {
+        String data =
+                status.asOf(now)
+                        .map(time -> "the data shown is " + Times.age(time, now) + " old")
+                        .orElse("no cluster state is available");
+        int all = status.servers().size();
+        return status.isQuorumKnown()
+                ? "no quorum: %d of %d servers respond, and none is the leader; %s"
+                        .formatted(status.count(ServerStatus.State.UP), all, data)
+                : "quorum unknown: %d of %d servers gave no status (try a longer --timeout), and no other is the leader; %s"
+                        .formatted(status.count(ServerStatus.State.UNKNOWN), all, data);
     }
 
     /** Rows with their columns padded to equal width. */

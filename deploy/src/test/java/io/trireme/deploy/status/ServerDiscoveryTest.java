@@ -39,7 +39,7 @@ final class ServerDiscoveryTest {
                         .formatted(port));
         var admin = ClusterPki.openOrCreate(folder, Instant.now()).issueAdmin();
         var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
-        try (var client = new StatusClient(tls)) {
+        try (var client = new StatusClient(tls, StatusReader.TIMEOUT)) {
             var servers = ServerDiscovery.of(ServerConfig.load(file, List.of()), client).servers();
             assertEquals(
                     List.of("a 127.0.0.11:" + port, "b 127.0.0.12:" + port),

@@ -45,9 +45,9 @@ final class StatusTableTest {
                         new TreeMap<>());
         assertEquals(
                 """
-                SERVER     PID   API           READY   RAFT     TERM   APPLIED   LAG
-                server-1   7     127.0.0.1:1   yes     leader   3      12        0
-                server-2   -     127.0.0.1:2   no      down     -      -         -
+                SERVER     PID   API           READY   RAFT     TERM   APPLIED   LAG   VERSION
+                server-1   7     127.0.0.1:1   yes     leader   3      12        0     -
+                server-2   -     127.0.0.1:2   no      down     -      -         -     -
 
                 LEADER OF   HOLDER     SINCE   TRANSITIONS
                 scheduler   server-1   60s     2

@@ -175,7 +175,7 @@ public final class BackupReader {
         if (!ClusterVersion.CURRENT.isAtLeast(version)
                 || !version.isAtLeast(ClusterVersion.OLDEST)) {
             throw refused(
-                    "has cluster version %s, but this build supports %s to %s"
+                    "is a backup of cluster version %s, but this build supports %s to %s"
                             .formatted(version, ClusterVersion.OLDEST, ClusterVersion.CURRENT));
         }
     }

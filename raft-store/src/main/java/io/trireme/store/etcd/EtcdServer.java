@@ -72,8 +72,11 @@ public final class EtcdServer implements AutoCloseable {
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofVirtual().name("etcd-call-", 0).factory());
         try {
-var tls = new ReplaceableSslContext(sslContext(config.tls()));
-NettyServerBuilder builder = NettyServerBuilder.forAddress(config.bind(), SharedPort.credentials(tls, new HttpEndpoints(store, calls)))
+            var tls = new ReplaceableSslContext(sslContext(config.tls()));
+            NettyServerBuilder builder =
+                    NettyServerBuilder.forAddress(
+                                    config.bind(),
+                                    SharedPort.credentials(tls, new HttpEndpoints(store, calls)))
                             .executor(calls)
                             // A window that adapts itself is measured by a ping for nearly each
                             // call.

@@ -19,7 +19,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AsciiString;
 
-
 /**
  * TLS for a port that serves both gRPC and {@link HttpEndpoints}. gRPC's own negotiator closes a
  * connection that is not HTTP/2, and it has no public way to share a port; this uses the internal

@@ -76,11 +76,12 @@ public final class InMemoryStore implements Store {
     private volatile boolean closed;
 
     public InMemoryStore() {
+        PendingRows first;
         try (RowView view = rows.view()) {
-            var first = new PendingRows(view);
+            first = new PendingRows(view);
             VersionRow.seed(first, ClusterVersion.CURRENT);
-            rows.write(first);
         }
+        rows.write(first);
     }
 
     @Override

@@ -52,11 +52,12 @@ class VersionRowTest {
     }
 
     private EntryReply apply(Entry entry) {
+        StateTransition.Result result;
         try (RowView view = rows.view()) {
-            StateTransition.Result result = StateTransition.apply(entry, view);
-            rows.write(result.changes());
-            return result.reply();
+            result = StateTransition.apply(entry, view);
         }
+        rows.write(result.changes());
+        return result.reply();
     }
 
     private static Entry raise(long sequence, ClusterVersion version) {

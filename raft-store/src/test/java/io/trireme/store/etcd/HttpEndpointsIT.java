@@ -92,7 +92,7 @@ class HttpEndpointsIT {
     @Test
     void aDryRunIsRejectedWithTheReason() throws IOException {
         try (var client = MembersClient.open(server.address(), tls, Duration.ofMinutes(1))) {
-            long only = client.list().getFirst().number();
+            long only = client.standing().number();
             var failure =
                     assertThrows(MemberCallException.class, () -> client.dryRun().remove(only));
             assertEquals(MemberCallException.Kind.REJECTED, failure.kind());

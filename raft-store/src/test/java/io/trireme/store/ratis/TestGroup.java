@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.ports.FreePorts;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,9 +142,21 @@ public final class TestGroup implements AutoCloseable {
         return store;
     }
 
+    /** A new group has its cluster version afterwards, so that no later entry is a surprise. */
     public TestGroup openAll() {
+        boolean fresh =
+                ids().stream().allMatch(id -> Files.notExists(dataFolder(id).resolve("raft")));
         ids().forEach(this::open);
         awaitLeader();
+        if (fresh) {
+            await().atMost(Duration.ofSeconds(60))
+                    .pollInterval(Duration.ofMillis(20))
+                    .until(
+                            () ->
+                                    open().stream()
+                                            .map(RatisStore::clusterVersion)
+                                            .allMatch(ClusterVersion.CURRENT::equals));
+        }
         return this;
     }
 

@@ -17,7 +17,6 @@ import java.util.Optional;
  */
 public record StoreUpkeep(
         SpaceQuota quota, HistoryRetention retention, Optional<Duration> versionDelay) {
-    public static final Duration VERSION_DELAY_DEFAULT = Duration.ofMinutes(10);
 
     /** etcd's: 2 GiB, and nothing is compacted by itself before that nears. */
     public static final StoreUpkeep DEFAULT =
@@ -30,6 +29,6 @@ public record StoreUpkeep(
     }
 
     public StoreUpkeep(SpaceQuota quota, HistoryRetention retention) {
-        this(quota, retention, Optional.of(VERSION_DELAY_DEFAULT));
+        this(quota, retention, Optional.of(Duration.ofMinutes(10)));
     }
 }

@@ -1,0 +1,120 @@
+package io.trireme.chaos.upgrade;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.chaos.cluster.Kubectl;
+import io.trireme.chaos.cluster.Manifests;
+import io.trireme.chaos.cluster.Result;
+import io.trireme.chaos.cluster.Rollout;
+import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.history.Workload;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Upgrades a loaded cluster of the first release, and rolls one server back on the way. */
+@Tag("upgrade")
+final class RollingUpgradeIT {
+    private static final String NAMESPACE = "upgrade";
+    private static final int REPLICAS = 4;
+    private static final int WRITES_MIN = 100;
+    private static final int EXIT_DATA = 70;
+
+    @Test
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    void noWriteIsLostAndNoPodIsReplaced() throws Exception {
+        try (var upgrade = RollingUpgrade.start()) {
+            try {
+                upgradeUnderLoad(upgrade);
+                assertTheReleaseIsRejected(upgrade);
+            } finally {
+                upgrade.cluster().copyLogs(Path.of("target", "upgrade-logs"));
+            }
+        }
+    }
+
+    private static void upgradeUnderLoad(RollingUpgrade upgrade) throws Exception {
+        RunningCluster cluster = upgrade.cluster();
+        Kubectl kubectl = deploy(cluster);
+        String pods = pods(kubectl);
+        assertEquals(REPLICAS, pods.lines().count(), pods);
+        try (var workload = Workload.start(cluster, NAMESPACE, "upgrade")) {
+            long begun = System.nanoTime();
+            upgrade.upgradeAll();
+            assertEquals(List.of(1, 2, 2, 2), upgrade.versions());
+
+            upgrade.rollBack("server-1");
+            assertEquals(List.of(1, 1, 2, 2), upgrade.versions());
+            assertFails(1, "upgrade these servers first: server-1", upgrade.finish());
+
+            upgrade.upgrade("server-1");
+            upgrade.finish().requireSuccess();
+            long finished = System.nanoTime();
+            assertEquals(List.of(2, 2, 2, 2), upgrade.versions());
+            await().atMost(RollingUpgrade.LIMIT)
+                    .until(() -> workload.acknowledgedSince(finished) >= 10);
+
+            System.out.printf(
+                    "longest write pause: %d ms (goal: under 1000 ms)%n",
+                    workload.longestWriteGap(begun).toMillis());
+            var verdict = workload.judge();
+            verdict.summary().forEach(System.out::println);
+            verdict.requireKept(WRITES_MIN);
+        }
+        assertEquals(pods, pods(kubectl));
+    }
+
+    /** Neither on its old data directory nor as a new member. */
+    private static void assertTheReleaseIsRejected(RollingUpgrade upgrade) throws Exception {
+        RunningCluster cluster = upgrade.cluster();
+        String server = "server-3";
+        cluster.stop(server);
+        Path config = cluster.folder().resolve(server).resolve("server.yaml");
+        assertFails(
+                EXIT_DATA,
+                "another format (trireme-store 5)",
+                upgrade.release().run("server", "--config=" + config));
+
+        cluster.trireme("store member remove", server).requireSuccess();
+        Files.move(cluster.data(server), cluster.data(server).resolveSibling("removed"));
+        upgrade.old().trireme("up", "--join=" + server, "--wait=300").requireSuccess();
+        assertFails(1, "is too old", cluster.trireme("store member add", server));
+    }
+
+    private static void assertFails(int exit, String message, Result result) {
+        assertEquals(exit, result.exit(), result::describe);
+        assertTrue(result.describe().contains(message), result::describe);
+    }
+
+    private static Kubectl deploy(RunningCluster cluster) throws IOException, InterruptedException {
+        cluster.kubectl()
+                .runWithInput(Manifests.namespace(NAMESPACE), "apply", "-f", "-")
+                .requireSuccess();
+        Kubectl kubectl = cluster.kubectl().inNamespace(NAMESPACE);
+        String manifest = Manifests.deployment("web", REPLICAS, "example.test/web:1", 0);
+        try (var rollout = Rollout.apply(kubectl, "web", manifest, RollingUpgrade.LIMIT)) {
+            rollout.requireRolledOut();
+        }
+        return kubectl;
+    }
+
+    private static String pods(Kubectl kubectl) throws IOException, InterruptedException {
+        Result result =
+                kubectl.run(
+                        "get",
+                        "pods",
+                        "--no-headers",
+                        "-o=custom-columns=:.metadata.uid,:.metadata.deletionTimestamp,:.status.phase,:.status.containerStatuses[0].restartCount");
+        result.requireSuccess();
+        return result.out();
+    }
+}

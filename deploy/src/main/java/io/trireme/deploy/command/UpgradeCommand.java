@@ -1,0 +1,142 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.status.ClusterStatus;
+import io.trireme.deploy.status.ServerStatus;
+import io.trireme.deploy.status.StatusReader;
+import io.trireme.deploy.status.UpgradeCheck;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import tools.jackson.databind.node.JsonNodeFactory;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** The steps of a rolling upgrade. */
+@Command(
+        name = "upgrade",
+        description = {
+            "Checks and finishes a rolling upgrade.",
+            "Upgrade one server at a time. Each can be rolled back until the cluster version is",
+            "raised."
+        },
+        mixinStandardHelpOptions = true)
+public final class UpgradeCommand implements Runnable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @Spec private CommandSpec spec;
+    @Mixin private RunningCluster cluster;
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(out());
+    }
+
+    @Command(
+            name = "check",
+            description = {
+                "Says whether it is safe to stop a server now.",
+                "It is if the others are ready, have caught up and form a quorum, and no membership",
+                "change or snapshot transfer is in progress. Exits with 1 if it is not, or if that",
+                "is unknown."
+            },
+            mixinStandardHelpOptions = true)
+    int check(
+            @Parameters(
+                            paramLabel = "NAME",
+                            arity = "0..1",
+                            description = "the server (default: the one of --config)")
+                    String name,
+            @Mixin ReportFormat output,
+            @Mixin TimeoutOption timeout)
+            throws IOException, InterruptedException {
+        Optional<String> own = cluster.server().map(ServerConfig::name);
+        String server =
+                Optional.ofNullable(name)
+                        .or(() -> own)
+                        .orElseThrow(() -> new ConfigException("name the server to check"));
+        UpgradeCheck check;
+        try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
+            check = check(server, reader);
+        }
+        if (output.isJson()) {
+            var root = JsonNodeFactory.instance.objectNode();
+            root.put("server", server).put("safe", check.safe());
+            check.problems().forEach(root.putArray("problems")::add);
+            check.notes().forEach(root.putArray("notes")::add);
+            out().println(root.toPrettyString());
+        } else {
+            out().println(
+                            (check.safe() ? "It is safe to stop %s." : "Do not stop %s now:")
+                                    .formatted(server));
+            check.problems().forEach(problem -> out().println("  " + problem));
+            check.notes().forEach(note -> out().println("Note: " + note + "."));
+        }
+        out().flush();
+        return check.safe() ? 0 : 1;
+    }
+
+    private static UpgradeCheck check(String server, StatusReader reader)
+            throws IOException, InterruptedException {
+        ClusterStatus before = reader.read();
+        Optional<ServerStatus> leader = before.raftLeader();
+        if (leader.isEmpty()) {
+            return UpgradeCheck.withoutLeader(server, before);
+        }
+        SortedMap<String, Boolean> voters = reader.voters(leader.get());
+        if (!voters.containsKey(server)) {
+            throw new ConfigException(
+                    server + " is not a member; the members are " + voters.keySet());
+        }
+        long committed = leader.get().raft().orElseThrow().appliedIndex();
+        return UpgradeCheck.of(server, reader.read(), voters, committed);
+    }
+
+    @Command(
+            name = "finish",
+            description = {
+                "Raises the cluster version now, if every member supports it.",
+                "Afterwards no server can be rolled back."
+            },
+            mixinStandardHelpOptions = true)
+    int finish(@Mixin ReportFormat output, @Mixin TimeoutOption timeout)
+            throws IOException, InterruptedException {
+        int version;
+        try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
+            version = reader.finishUpgrade(upgradedLeader(reader.read()));
+        }
+        out().println(
+                        output.isJson()
+                                ? JsonNodeFactory.instance
+                                        .objectNode()
+                                        .put("clusterVersion", version)
+                                        .toPrettyString()
+                                : "The cluster version is " + version + ".");
+        out().flush();
+        return 0;
+    }
+
+    /** The leader asks every member again; a leader of the first release could not. */
+    private static ServerStatus upgradedLeader(ClusterStatus status) throws IOException {
+        List<String> old = status.outdated();
+        if (!old.isEmpty()) {
+            throw new IOException("upgrade these servers first: " + String.join(", ", old));
+        }
+        return status.raftLeader()
+                .orElseThrow(() -> new IOException("no Raft leader responded; see trireme status"));
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+}
