@@ -155,11 +155,11 @@ final class Controllers {
                                             p.metrics())),
                     new Entry(
                             SigningLoop.NAME,
-                            config -> config.cluster().keys().certificates().isPresent(),
                             p ->
                                     SigningLoop.of(
                                             requests(p),
-                                            p.keys().certificates().orElseThrow(),
+                                            p.keys().certificates(),
+                                            p.config().election().identity(),
                                             p.workers(),
                                             p.metrics())),
                     new Entry(CleaningLoop.NAME, p -> CleaningLoop.of(requests(p), p.metrics())),

@@ -19,22 +19,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** Signs what was approved. */
+/** Signs approved requests, and reports those that this server cannot sign. */
 public final class SigningLoop {
     public static final String NAME = "certificatesigningrequest-signing-controller";
 
     private static final Logger log = LoggerFactory.getLogger(SigningLoop.class);
 
+    /** Events expire after an hour. */
+    private static final Duration REMINDER = Duration.ofMinutes(30);
+
+    /** When each request that cannot be signed is reported next, by the steady clock. */
+    private final Map<ObjectKey, Instant> reports = new ConcurrentHashMap<>();
+
     private final Informer<CertificateSigningRequest> cache;
-    private final CertificateSigner signer;
+    private final Optional<CertificateSigner> signer;
+    private final String server;
     private final LeaderTerm term;
     private final ResourceClient<CertificateSigningRequest> requests;
 
     private SigningLoop(
-            Informer<CertificateSigningRequest> cache, CertificateSigner signer, LeaderTerm term) {
+            Informer<CertificateSigningRequest> cache,
+            Optional<CertificateSigner> signer,
+            String server,
+            LeaderTerm term) {
+        this.server = server;
         this.cache = cache;
         this.signer = signer;
         this.term = term;
@@ -44,20 +58,37 @@ public final class SigningLoop {
     /** The controller, watching from now on. */
     public static ControlLoop of(
             Informer<CertificateSigningRequest> cache,
-            CertificateSigner signer,
+            Optional<CertificateSigner> signer,
+            String server,
             int workers,
             MetricRegistry metrics) {
         WorkQueue<ObjectKey> queue = QueueLoop.queue(NAME, metrics);
         cache.addHandler(Handlers.each(request -> queue.add(ObjectKey.of(request))));
         return QueueLoop.of(
-                NAME, workers, queue, term -> new SigningLoop(cache, signer, term)::reconcile);
+                NAME,
+                workers,
+                queue,
+                term -> new SigningLoop(cache, signer, server, term)::reconcile);
     }
 
     private Optional<Duration> reconcile(ObjectKey key) throws InterruptedException {
         Optional<CertificateSigningRequest> cached = cache.find(key);
-        if (cached.isPresent()) {
+        Instant now = term.clock().instant();
+        Optional<SigningObstacle> obstacle =
+                cached.flatMap(
+                        request ->
+                                SigningObstacle.find(
+                                        request,
+                                        server,
+                                        signer.map(CertificateSigner::validUntil),
+                                        now));
+        if (obstacle.isPresent()) {
+            return Optional.of(report(key, cached.get(), obstacle.get()));
+        }
+        reports.remove(key);
+        if (cached.isPresent() && signer.isPresent()) {
             CertificateSigningRequest request = cached.get();
-            switch (SigningPlan.of(request, signer.validUntil(), term.clock().instant())) {
+            switch (SigningPlan.of(request, signer.get().validUntil(), now)) {
                 case SigningPlan.Leave() -> {}
                 case SigningPlan.Refuse(var message) -> {
                     CertificateSigningRequest _ =
@@ -74,9 +105,26 @@ public final class SigningLoop {
         return Optional.empty();
     }
 
+    /** Returns the time until the next report. */
+    private Duration report(
+            ObjectKey key, CertificateSigningRequest request, SigningObstacle obstacle) {
+        Instant now = term.steady().instant();
+        Instant due = reports.computeIfAbsent(key, _ -> now.plus(obstacle.patience()));
+        if (now.isBefore(due)) {
+            return Duration.between(now, due);
+        }
+        reports.put(key, now.plus(REMINDER));
+        term.events().warning(request, obstacle.reason(), obstacle.message());
+        log.atWarn()
+                .addKeyValue("request", request.getMetadata().getName())
+                .addKeyValue("reason", obstacle.message())
+                .log("approved certificate signing request is not signed");
+        return REMINDER;
+    }
+
     private void sign(CertificateSigningRequest request, CertificateTerms terms)
             throws InterruptedException {
-        String certificate = signer.sign(RequestedCertificate.pem(request), terms);
+        String certificate = signer.orElseThrow().sign(RequestedCertificate.pem(request), terms);
         CertificateSigningRequest _ =
                 requests.updateStatus(
                         new CertificateSigningRequestBuilder(request)

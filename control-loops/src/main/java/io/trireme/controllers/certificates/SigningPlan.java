@@ -32,10 +32,7 @@ sealed interface SigningPlan {
      * @throws IllegalStateException when there is no valid authority any more
      */
     static SigningPlan of(CertificateSigningRequest request, Instant authorityEnd, Instant now) {
-        if (!RequestStates.is(request, RequestStates.APPROVED)
-                || RequestStates.is(request, RequestStates.DENIED)
-                || RequestStates.is(request, RequestStates.FAILED)
-                || RequestStates.certificate(request).isPresent()) {
+        if (!awaitsCertificate(request)) {
             return new Leave();
         }
         Optional<String> fault;
@@ -54,6 +51,13 @@ sealed interface SigningPlan {
         return fault.isPresent()
                 ? new Refuse(fault.get())
                 : new Sign(terms(request, authorityEnd, now));
+    }
+
+    static boolean awaitsCertificate(CertificateSigningRequest request) {
+        return RequestStates.is(request, RequestStates.APPROVED)
+                && !RequestStates.is(request, RequestStates.DENIED)
+                && !RequestStates.is(request, RequestStates.FAILED)
+                && RequestStates.certificate(request).isEmpty();
     }
 
     private static CertificateTerms terms(
