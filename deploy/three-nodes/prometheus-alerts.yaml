@@ -71,6 +71,12 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}: see Renew certificates in docs/operations.md."
+      - alert: TriremeBackupMissing
+        expr: time() - trireme_backup_last_success_timestamp_seconds > 2 * (trireme_backup_interval_seconds > 0)
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} has no recent backup. Its log says why: look for \"backup failed\"."
       - alert: TriremeApiErrors
         expr: sum(rate(apiserver_request_total{code=~"5.."}[5m])) / sum(rate(apiserver_request_total[5m])) > 0.05
         for: 5m

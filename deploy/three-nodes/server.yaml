@@ -29,7 +29,8 @@ data-dir: /var/lib/trireme/store
 #                                            the public keys that verify tokens, that of sa.key first
 #   ca.key                                   signs approved certificate signing requests. It must be on all
 #                                            servers for nodes to join
-# The four CAs are separate.
+#   recovery.key                             seals the CAs and keys beside each backup. Keep a copy elsewhere
+# The four CAs are separate. With their keys here, the server renews its certificates. It reloads replaced files.
 pki-dir: /etc/trireme/pki
 
 # Every server and its Raft peer address (mutual TLS).
@@ -87,6 +88,12 @@ etcd-bind: 127.0.0.1:2379
 # After an upgrade, the cluster version is raised once every server has run for this long; then none can be
 # rolled back. With never, it waits for `trireme upgrade finish`.
 # upgrade-finish-after: 10m
+
+# Scheduled backups: the directory (default: `backups` beside data-dir), the interval (0 switches them off), and
+# how many this server keeps.
+# backup-dir: /var/lib/trireme/backups
+# backup-interval: 6h
+# backup-retention: 8
 
 # Static bearer tokens, one `token,user,uid,"group1,group2"` per line. Optional.
 # token-file: /etc/trireme/tokens.csv

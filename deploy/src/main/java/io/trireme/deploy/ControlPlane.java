@@ -17,6 +17,8 @@ import io.trireme.client.ApiClient;
 import io.trireme.controllers.ClusterKeys;
 import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.controllers.certificates.CertificateSigner;
+import io.trireme.deploy.address.Membership;
+import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.AdvertisedAddress;
 import io.trireme.deploy.config.DefaultRoute;
@@ -107,6 +109,7 @@ public final class ControlPlane implements AutoCloseable {
                                 new VersionMetrics(store),
                                 certificates.metrics()));
         scheduler.metrics().ifPresent(sources::add);
+        sources.add(parts.add(ScheduledBackups.start(config, store, clock)));
         config.etcd()
                 .map(door -> parts.add(EtcdServer.open(etcdConfig(config, door), store)))
                 .ifPresent(
@@ -176,7 +179,10 @@ public final class ControlPlane implements AutoCloseable {
                 LateStart.when(
                         StartupReadiness.logged(api::failingChecks),
                         List.of(
-                                resources::advertise,
+                                () -> {
+                                    Membership.recordOwnAddress(config, store.members());
+                                    return resources.advertise();
+                                },
                                 // Last, so that it is the first to stop: others wait for its
                                 // leases.
                                 () ->

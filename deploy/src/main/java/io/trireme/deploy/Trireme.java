@@ -11,6 +11,7 @@ import io.trireme.deploy.command.LogsCommand;
 import io.trireme.deploy.command.PkiCommand;
 import io.trireme.deploy.command.RelayCommand;
 import io.trireme.deploy.command.ServerCommand;
+import io.trireme.deploy.command.SetAddressCommand;
 import io.trireme.deploy.command.StatusCommand;
 import io.trireme.deploy.command.StoreCommand;
 import io.trireme.deploy.command.TokenCommand;
@@ -42,6 +43,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             UpgradeCommand.class,
             PkiCommand.class,
             CertificatesCommand.class,
+            SetAddressCommand.class,
             ServerCommand.class,
             AgentCommand.class,
             TokenCommand.class,

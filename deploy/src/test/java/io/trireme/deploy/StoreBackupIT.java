@@ -63,7 +63,7 @@ final class StoreBackupIT {
         assertTrue(command.out.toString().contains("  keys       1\n"), command.out::toString);
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
-        assertEquals(List.of("backup", "old"), names(folder));
+        assertEquals(List.of("backup", "backup.secrets", "old"), names(folder));
         command.assertSaid(
                 EXIT_CONFIG,
                 file + " already exists",

@@ -25,14 +25,12 @@ public final class TriremeControlPlane implements MeasuredControlPlane {
      * Starts the servers and waits until they are ready.
      *
      * @param parent gets a directory for the data
-     * @param settings lines to add to each server.yaml
+     * @param settings {@code key=value} for each server
      */
     public static TriremeControlPlane start(Path parent, List<String> settings)
             throws IOException, InterruptedException {
         Path root = Files.createTempDirectory(parent, "trireme-");
-        Files.write(
-                Files.createDirectory(root.resolve("cluster")).resolve("settings.yaml"), settings);
-        return new TriremeControlPlane(RunningCluster.up(root, SERVERS, 0));
+        return new TriremeControlPlane(RunningCluster.upWithSettings(root, SERVERS, settings));
     }
 
     @Override

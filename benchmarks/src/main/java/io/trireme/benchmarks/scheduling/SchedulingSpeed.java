@@ -26,7 +26,7 @@ public final class SchedulingSpeed {
     private static final double GOAL_RATIO = 2;
 
     /** The nodes have no kubelets, and must not be tainted for that during the run. */
-    private static final List<String> SETTINGS = List.of("node-monitor-grace-period: 1h");
+    private static final List<String> SETTINGS = List.of("node-monitor-grace-period=1h");
 
     private SchedulingSpeed() {}
 

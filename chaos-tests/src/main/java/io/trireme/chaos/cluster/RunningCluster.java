@@ -94,9 +94,21 @@ public final class RunningCluster implements AutoCloseable {
         return up(script, Files.createTempDirectory("trireme-cluster-"), servers, nodes, "hollow");
     }
 
+    /**
+     * Starts a cluster without nodes.
+     *
+     * @param settings {@code key=value} for each server
+     */
+    public static RunningCluster upWithSettings(Path root, int servers, List<String> settings)
+            throws IOException, InterruptedException {
+        String[] options =
+                settings.stream().map(setting -> "--set=" + setting).toArray(String[]::new);
+        return up(TriremeScript.require(), root, servers, 0, "hollow", options);
+    }
+
     /** Starts a cluster whose commands are those of a given script. */
     public static RunningCluster up(
-            TriremeScript script, Path root, int servers, int nodes, String runtime)
+            TriremeScript script, Path root, int servers, int nodes, String runtime, String... more)
             throws IOException, InterruptedException {
         var cluster = new RunningCluster(script, root.toAbsolutePath());
         Runtime.getRuntime().addShutdownHook(cluster.atExit);
@@ -108,6 +120,7 @@ public final class RunningCluster implements AutoCloseable {
         if (!runtime.equals("hollow")) {
             options.add("--runtime=" + runtime);
         }
+        options.addAll(List.of(more));
         var result = cluster.trireme("up", options.toArray(String[]::new));
         if (!result.success()) {
             var failure = new AssertionError(result.describe() + cluster.lastLogLines());

@@ -12,7 +12,6 @@ import io.trireme.ports.FreePorts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
@@ -36,6 +35,7 @@ public final class LocalCluster {
     private final Path folder;
     private final Path launcher;
     private final ClusterLayout layout;
+    private final List<String> resetKeys = new ArrayList<>();
 
     private LocalCluster(Path folder, Path launcher, ClusterLayout layout) {
         this.folder = folder;
@@ -221,7 +221,8 @@ public final class LocalCluster {
                                     new AddressPlan(layout).api(server).host())
                             : List.of(LOOPBACK, SERVICE_ADDRESS));
             PrivateFolder.make(folder.resolve(server.name()));
-            Files.writeString(configurationFile(server.name()), ServerFile.text(this, server));
+            ServerFile.write(this, server)
+                    .forEach(key -> resetKeys.add(key + " in " + configurationFile(server.name())));
         }
         pki.issueEtcdClient();
         // Real nodes request their certificates themselves.
@@ -246,6 +247,11 @@ public final class LocalCluster {
      */
     public ServerConfig configuration(String server, String... overrides) {
         return ServerConfig.load(configurationFile(server), List.of(overrides));
+    }
+
+    /** The edited keys that opening this cluster has reset, since they follow from its layout. */
+    public List<String> resetKeys() {
+        return List.copyOf(resetKeys);
     }
 
     public ClusterLayout layout() {

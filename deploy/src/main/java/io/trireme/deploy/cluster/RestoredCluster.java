@@ -1,6 +1,7 @@
 package io.trireme.deploy.cluster;
 
 import io.trireme.deploy.StoreSettings;
+import io.trireme.deploy.backup.SealedSecrets;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.store.Revision;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -30,8 +32,14 @@ public final class RestoredCluster {
      *
      * @param expected what the file was when it was looked at
      * @param first the revision that the new store begins with
+     * @param secrets the old cluster's CAs, keys and settings, if they are restored too
      */
-    public record Source(Path backup, BackupSummary expected, Revision first) {}
+    public record Source(
+            Path backup, BackupSummary expected, Revision first, Optional<SealedSecrets> secrets) {
+        public Source(Path backup, BackupSummary expected, Revision first) {
+            this(backup, expected, first, Optional.empty());
+        }
+    }
 
     /**
      * Makes the folder, which must be missing or empty, and all files of the cluster in it; starts
@@ -50,7 +58,13 @@ public final class RestoredCluster {
         try (var _ = LocalCluster.lock(place.folder())) {
             requireEmpty(place.folder());
             Path mark = Files.createFile(place.folder().resolve(MARK));
+            if (source.secrets().isPresent()) {
+                source.secrets().get().shared().write(place.folder().resolve("pki"));
+            }
             var cluster = LocalCluster.prepare(place, shape, clock, random);
+            if (source.secrets().isPresent()) {
+                LocalSettings.change(cluster, source.secrets().get().settings(), List.of());
+            }
             for (ClusterLayout.Member server : cluster.layout().servers()) {
                 Path file = cluster.configurationFile(server.name());
                 restoreServer(ServerConfig.load(file, List.of()), source);

@@ -1,23 +1,23 @@
 package io.trireme.deploy.cluster;
 
-import io.trireme.api.codec.YamlTrees;
-import io.trireme.api.status.ApiStatusException;
-import io.trireme.deploy.cluster.ClusterLayout.Member;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.HostPort;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
+import io.trireme.deploy.cluster.ClusterLayout.Member;
+import io.trireme.deploy.config.ConfigText;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.pki.DurableFile;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The configuration of a server of a local cluster, {@code server.yaml}. */
 final class ServerFile {
-    private static final String ADDITIONS = "settings.yaml";
-
     private static final String HOLLOW_NETWORK =
             """
             # Addresses where nobody answers, as those of hollow pods: RFC 5737.
@@ -41,14 +41,66 @@ final class ServerFile {
                             AddressPlan.POD_RANGE,
                             AddressPlan.MACHINE_RANGE);
 
+    /** The keys that follow from the cluster's layout. All others belong to the user. */
+    static final List<String> OWN_KEYS =
+            List.of(
+                    "name",
+                    "cluster-id",
+                    "data-dir",
+                    "pki-dir",
+                    "members",
+                    "api-bind",
+                    "etcd-bind",
+                    "etcd-members");
+
+    private static final String HEADER =
+            """
+            # `trireme up` sets name, cluster-id, the directories and the addresses, and keeps all else.
+            # Edit this file, or change all servers with `trireme up --set KEY=VALUE`.
+            """;
+
     private ServerFile() {}
 
-    static String text(LocalCluster cluster, Member server) throws IOException {
+    /**
+     * Creates the file, or brings the keys of the layout up to date in it. A new file has the
+     * settings of another server's.
+     *
+     * @return the keys whose entries were replaced
+     */
+    static List<String> write(LocalCluster cluster, Member server) throws IOException {
+        Path file = cluster.configurationFile(server.name());
+        var generated = new ConfigText(file, HEADER + text(cluster, server));
+        Optional<Path> model =
+                Stream.concat(Stream.of(server), cluster.layout().servers().stream())
+                        .map(one -> cluster.configurationFile(one.name()))
+                        .filter(Files::exists)
+                        .findFirst();
+        ConfigText text =
+                model.isPresent()
+                        ? new ConfigText(file, ConfigText.read(model.get()).text())
+                        : generated;
+        var present = text.entries();
+        var wanted = generated.entries();
+        var differing =
+                OWN_KEYS.stream().filter(key -> !wanted.get(key).equals(present.get(key))).toList();
+        for (String key : differing) {
+            text = text.put(key, wanted.get(key));
+        }
+        boolean existed = Files.exists(file);
+        if (!existed || !differing.isEmpty()) {
+            save(text);
+        }
+        return existed ? differing.stream().filter(present::containsKey).toList() : List.of();
+    }
+
+    static void save(ConfigText text) throws IOException {
+        DurableFile.write(text.file(), text.text().getBytes(UTF_8), false);
+    }
+
+    private static String text(LocalCluster cluster, Member server) {
         ClusterLayout layout = cluster.layout();
         Path folder = cluster.folder();
         return """
-               # Every `trireme up` overwrites this file. To add keys, put them in ../settings.yaml.
-               # Keys: deploy/three-nodes/server.yaml.
                name: %s
                cluster-id: %s
                data-dir: %s
@@ -69,29 +121,7 @@ final class ServerFile {
                                 cluster.apiBind(server),
                                 server.etcd().orElseThrow(),
                                 addresses(layout, member -> member.etcd().orElseThrow()))
-                + (layout.hasRealNodes() ? REAL_NETWORK : HOLLOW_NETWORK)
-                + additions(folder);
-    }
-
-    /** The user's own keys for every server, in UTF-8 or with a byte order mark. */
-    private static String additions(Path directory) throws IOException {
-        Path file = directory.resolve(ADDITIONS);
-        if (!Files.exists(file)) {
-            return "";
-        }
-        JsonNode keys;
-        try {
-            keys = YamlTrees.parseFile(Files.readAllBytes(file)).value();
-        } catch (ApiStatusException e) {
-            throw new ConfigException(file + ": " + e.getMessage(), e);
-        }
-        if (!keys.isObject() && !keys.isNull()) {
-            throw new ConfigException(file + " must hold keys with values");
-        }
-        // A value in JSON is YAML too.
-        return keys.propertyStream()
-                .map(key -> key.getKey() + ": " + key.getValue() + "\n")
-                .collect(Collectors.joining("", "# From " + ADDITIONS + ":\n", ""));
+                + (layout.hasRealNodes() ? REAL_NETWORK : HOLLOW_NETWORK);
     }
 
     private static String addresses(ClusterLayout layout, Function<Member, HostPort> address) {

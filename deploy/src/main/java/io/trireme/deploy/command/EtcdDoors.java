@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
@@ -64,7 +65,7 @@ record EtcdDoors(String clusterId, SequencedMap<String, HostPort> addresses, Etc
                                                         + config.name()));
         var doors = new LinkedHashMap<String, HostPort>();
         doors.put(config.name(), door.bind().reachedHere());
-        door.members().forEach(doors::putIfAbsent);
+        Membership.etcdAddresses(config).forEach(doors::putIfAbsent);
         return new EtcdDoors(
                 config.clusterId(),
                 doors,

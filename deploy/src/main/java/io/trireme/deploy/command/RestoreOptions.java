@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.backup.SealedSecrets;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.cluster.RestoredCluster;
 import io.trireme.deploy.config.ConfigException;
@@ -99,12 +100,19 @@ final class RestoreOptions {
 
     /** Makes what the options ask for, or only says what that would be; the exit code. */
     int run(Path backup) throws IOException {
+        return run(backup, Optional.empty());
+    }
+
+    /**
+     * As {@link #run(Path)}; with a recovery key, the secrets beside the backup are restored too.
+     */
+    int run(Path backup, Optional<Path> recoveryKey) throws IOException {
         requirePossible();
         try {
             if (configuration.isPresent()) {
-                restoreServer(configuration.get(), backup);
+                restoreServer(configuration.get(), backup, recoveryKey);
             } else {
-                restoreCluster(options.place(), backup);
+                restoreCluster(options.place(), backup, recoveryKey);
             }
             return 0;
         } catch (BackupFileException | DataFolderException e) {
@@ -113,12 +121,19 @@ final class RestoreOptions {
         }
     }
 
-    private void restoreCluster(LocalCluster.Place place, Path backup) throws IOException {
-        var source = look(backup);
+    private void restoreCluster(LocalCluster.Place place, Path backup, Optional<Path> recoveryKey)
+            throws IOException {
+        var source = look(backup, recoveryKey);
+        requireCaKeys(source);
         PrintWriter out = spec.commandLine().getOut();
         out.printf("%nThe restore creates a new cluster in %s:%n", place.folder());
         BackupText.line(out, "servers", servers + ", each with all keys and leases");
-        BackupText.line(out, "identity", "a new cluster id, new CAs, certificates, ports");
+        BackupText.line(
+                out,
+                "identity",
+                source.secrets().isPresent()
+                        ? "a new cluster id and ports; the old CAs, keys and settings"
+                        : "a new cluster id, new CAs, certificates, ports");
         if (!explained(source)) {
             return;
         }
@@ -134,7 +149,8 @@ final class RestoreOptions {
                 ShellText.quoted(cluster.folder().toString()));
     }
 
-    private void restoreServer(Path configurationFile, Path backup) throws IOException {
+    private void restoreServer(Path configurationFile, Path backup, Optional<Path> recoveryKey)
+            throws IOException {
         for (String option : List.of("--dir", "--kubeconfig", "--servers", "--nodes", "--port")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new ConfigException("--config cannot be combined with " + option);
@@ -142,7 +158,7 @@ final class RestoreOptions {
         }
         var config = ServerConfig.load(configurationFile, List.of());
         // The file first: so it can be checked on a server that runs.
-        var source = look(backup);
+        var source = look(backup, recoveryKey);
         RestoredCluster.requireEmpty(config.dataDir());
         if (config.clusterId().equals(source.expected().origin().clusterId())) {
             throw new ConfigException(
@@ -155,18 +171,66 @@ final class RestoreOptions {
         out.printf("%nThe restore creates a server's data directory, %s:%n", config.dataDir());
         BackupText.line(out, "server", config.name() + " of " + config.members().keySet());
         BackupText.line(out, "cluster", config.clusterId());
+        if (source.secrets().isPresent()) {
+            explainSecrets(source.secrets().get(), config, configurationFile);
+        }
         if (explained(source)) {
+            if (source.secrets().isPresent()) {
+                source.secrets().get().install(config, InstantSource.system().instant());
+            }
             RestoredCluster.restoreServer(config, source);
             out.println("Restored. Do the same on the other servers, then start all of them.");
         }
     }
 
+    private static void requireCaKeys(RestoredCluster.Source source) {
+        List<String> missing =
+                source.secrets().map(secrets -> secrets.shared().missing()).orElse(List.of());
+        if (!missing.isEmpty()) {
+            throw new ConfigException(
+                    "the backup's server did not have "
+                            + String.join(", ", missing)
+                            + ", which a local cluster needs; restore without --recovery-key, or with --config");
+        }
+    }
+
+    private void explainSecrets(SealedSecrets secrets, ServerConfig config, Path configurationFile)
+            throws IOException {
+        secrets.shared().requireCompatible(config.pkiDir());
+        PrintWriter out = spec.commandLine().getOut();
+        List<String> missing = secrets.shared().missing();
+        BackupText.line(
+                out,
+                "pki-dir",
+                config.pkiDir()
+                        + " gets the old CAs and keys"
+                        + (missing.isEmpty()
+                                ? ", and certificates for "
+                                        + String.join(", ", config.certificateAddresses())
+                                : " except "
+                                        + String.join(", ", missing)
+                                        + ", which the backup's server did not have; issue the certificates with `trireme pki` where those are"));
+        secrets.settingsMissingIn(config)
+                .forEach(
+                        (key, value) ->
+                                BackupText.line(
+                                        out,
+                                        "warning",
+                                        "the old cluster had %s: %s, but %s does not"
+                                                .formatted(key, value, configurationFile)));
+    }
+
     /** Says what the file is. */
-    private RestoredCluster.Source look(Path backup) throws IOException {
+    private RestoredCluster.Source look(Path backup, Optional<Path> recoveryKey)
+            throws IOException {
         BackupSummary summary = BackupReader.verify(backup);
         Revision first = firstRevision(summary);
         BackupText.print(spec.commandLine().getOut(), backup, summary);
-        return new RestoredCluster.Source(backup, summary, first);
+        Optional<SealedSecrets> secrets =
+                recoveryKey.isPresent()
+                        ? Optional.of(SealedSecrets.read(backup, summary, recoveryKey.get()))
+                        : Optional.empty();
+        return new RestoredCluster.Source(backup, summary, first, secrets);
     }
 
     /** Says what holds for every restore; false if that is all that was asked for. */

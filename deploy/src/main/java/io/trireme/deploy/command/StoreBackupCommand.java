@@ -1,5 +1,8 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.backup.NewFile;
+import io.trireme.deploy.backup.SealedSecrets;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.store.backup.BackupFileException;
 import io.trireme.store.backup.BackupReader;
 import io.trireme.store.backup.BackupSummary;
@@ -25,7 +28,8 @@ import java.util.concurrent.Callable;
         name = "backup",
         description = {
             "Saves the store of a running cluster to a new file and verifies it.",
-            "The file contains all Secrets as they are stored; protect it accordingly."
+            "The file contains all Secrets as they are stored; protect it accordingly.",
+            "The CAs and keys are sealed beside it in FILE.secrets."
         },
         mixinStandardHelpOptions = true)
 public final class StoreBackupCommand implements Callable<Integer> {
@@ -58,9 +62,27 @@ public final class StoreBackupCommand implements Callable<Integer> {
             BackupSummary summary = doors.firstAnswer((door, tls) -> fetch(door, tls, made));
             out.println();
             BackupText.print(out, made.keep(), summary);
+            seal(made.target());
             return 0;
         } catch (BackupFileException e) {
             throw new IOException("the received data is not a valid backup: " + e.getMessage(), e);
+        }
+    }
+
+    /** The backup is valid without the secrets, so a failure is only a warning. */
+    private void seal(Path backup) {
+        try {
+            Path sealed = SealedSecrets.write(cluster.serversHere().getFirst(), backup);
+            spec.commandLine()
+                    .getErr()
+                    .println(
+                            "The CAs and keys are sealed with the recovery key in " + sealed + ".");
+        } catch (IOException | ConfigException e) {
+            spec.commandLine()
+                    .getErr()
+                    .println(
+                            "trireme: the CAs and keys were not saved beside the backup: "
+                                    + e.getMessage());
         }
     }
 

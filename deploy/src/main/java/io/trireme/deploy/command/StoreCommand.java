@@ -13,6 +13,7 @@ import picocli.CommandLine.Spec;
             StoreMemberCommand.class,
             StoreMoveLeaderCommand.class,
             StoreBackupCommand.class,
+            StoreBackupsCommand.class,
             StoreRestoreCommand.class,
             StoreRecoverCommand.class
         },

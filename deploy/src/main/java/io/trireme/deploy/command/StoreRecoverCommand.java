@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.backup.NewFile;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.store.backup.BackupFileException;
 import io.trireme.store.backup.BackupReader;

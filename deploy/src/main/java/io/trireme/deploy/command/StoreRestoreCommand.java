@@ -4,11 +4,13 @@ import io.trireme.deploy.config.ConfigException;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Makes a new local cluster whose store begins with a backup. */
@@ -27,12 +29,19 @@ public final class StoreRestoreCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "a backup")
     private Path file;
 
+    @Option(
+            names = "--recovery-key",
+            paramLabel = "KEY",
+            description =
+                    "the old cluster's recovery.key; restores its CAs and keys from FILE.secrets and issues this machine's certificates")
+    private Optional<Path> recoveryKey = Optional.empty();
+
     @Override
     public Integer call() throws IOException {
         Path backup = file.toAbsolutePath().normalize();
         if (!Files.isRegularFile(backup)) {
             throw new ConfigException("there is no file " + backup);
         }
-        return restore.run(backup);
+        return restore.run(backup, recoveryKey);
     }
 }

@@ -4,6 +4,7 @@ import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.cluster.ClusterReadiness;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.cluster.LocalCluster.Shape;
+import io.trireme.deploy.cluster.LocalSettings;
 import io.trireme.deploy.cluster.NodeRuntime;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.localnodes.ContainerdCluster;
@@ -21,6 +22,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,7 +39,7 @@ import javax.net.ssl.SSLContext;
             "Starts a cluster on this machine, or restarts its stopped processes.",
             "It has servers, a balancer in front of them, and hollow nodes, which run no containers,",
             "or with --runtime containerd real nodes.",
-            "Keys in DIR/settings.yaml are added to the configuration of every server."
+            "It keeps lines that you add to a server's server.yaml."
         },
         mixinStandardHelpOptions = true)
 public final class UpCommand implements Callable<Integer> {
@@ -95,6 +98,18 @@ public final class UpCommand implements Callable<Integer> {
                             + " is gone, and exit once it is waiting for store member add")
     private Optional<String> joining = Optional.empty();
 
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "set a configuration key on all servers; the cluster keeps it")
+    private Map<String, String> set = Map.of();
+
+    @Option(
+            names = "--unset",
+            paramLabel = "KEY",
+            description = "remove a configuration key from all servers")
+    private List<String> unset = List.of();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (servers.isPresent() && !SERVER_COUNTS.contains(servers.get())) {
@@ -109,6 +124,9 @@ public final class UpCommand implements Callable<Integer> {
         }
         var out = spec.commandLine().getOut();
         if (joining.isPresent()) {
+            if (!set.isEmpty() || !unset.isEmpty()) {
+                throw new ConfigException("--join cannot be combined with --set or --unset");
+            }
             join(joining.get(), out);
         } else {
             up(out);
@@ -182,6 +200,7 @@ public final class UpCommand implements Callable<Integer> {
                             clock,
                             RandomGenerator.getDefault());
             line(out, "cluster", cluster.folder().toString());
+            changeSettings(cluster, out);
             if (cluster.layout().hasRealNodes()) {
                 containerd(cluster, out).startAllButAgents();
                 return cluster;
@@ -192,6 +211,21 @@ public final class UpCommand implements Callable<Integer> {
                 line(out, name, (running ? "running" : "started") + ", pid " + pid);
             }
             return cluster;
+        }
+    }
+
+    private void changeSettings(LocalCluster cluster, PrintWriter out) throws IOException {
+        cluster.resetKeys()
+                .forEach(key -> line(out, "settings", "reset " + key + ": `up` sets this key"));
+        if (LocalSettings.change(cluster, set, unset)) {
+            boolean running = false;
+            for (var server : cluster.layout().servers()) {
+                running |= cluster.processes().find(server.name()).isPresent();
+            }
+            line(
+                    out,
+                    "settings",
+                    running ? "saved; running servers use them after `down` and `up`" : "saved");
         }
     }
 

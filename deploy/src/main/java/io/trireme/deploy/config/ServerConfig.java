@@ -5,6 +5,7 @@ import io.trireme.api.names.IpRange;
 import io.trireme.controllers.NetworkConfig;
 import io.trireme.election.ElectionConfig;
 
+import java.math.BigInteger;
 import java.net.StandardProtocolFamily;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * The configuration of one server: {@code trireme server --config FILE}. Documented key by key in
@@ -31,6 +33,7 @@ import java.util.SortedMap;
  * @param apiAdvertise where others reach it; what the {@code kubernetes} Service's endpoints say
  * @param apiConnectionsMax how many connections the API server has at a time; more are closed
  * @param space how much the store may take and how much history it keeps
+ * @param backups where and how often the server takes backups
  * @param network addresses that the controllers may hand out
  * @param allowPrivileged whether pods may have privileged containers
  * @param features feature gates that are on
@@ -52,6 +55,7 @@ public record ServerConfig(
         HostPort apiAdvertise,
         int apiConnectionsMax,
         SpaceSettings space,
+        BackupSettings backups,
         OutgoingSettings outgoing,
         Optional<EtcdDoor> etcd,
         Optional<Path> tokenFile,
@@ -151,6 +155,7 @@ public record ServerConfig(
                 apiAdvertise,
                 apiConnectionsMax,
                 space,
+                BackupSettings.off(dataDir),
                 outgoing,
                 etcd,
                 tokenFile,
@@ -225,6 +230,7 @@ public record ServerConfig(
                                 CONNECTIONS_LOWEST,
                                 CONNECTIONS_HIGHEST),
                         SpaceSettings.load(settings),
+                        BackupSettings.load(settings),
                         OutgoingSettings.load(settings),
                         EtcdDoor.load(settings),
                         settings.findText("token-file").map(Path::of),
@@ -249,6 +255,23 @@ public record ServerConfig(
     /** The address at which a command on this machine reaches the API server. */
     public HostPort ownApi() {
         return apiBind.isEverywhere() ? new HostPort(raftBind().host(), apiBind.port()) : apiBind;
+    }
+
+    /**
+     * The addresses that this server's certificates need: its own and the Service {@code
+     * kubernetes}'.
+     */
+    public List<String> certificateAddresses() {
+        var range = IpRange.find(serviceCidr.split(",", 2)[0].strip()).orElseThrow();
+        Stream<String> own =
+                Stream.concat(
+                                Stream.of(raftBind(), apiAdvertise, apiBind),
+                                etcd.map(EtcdDoor::bind).stream())
+                        .filter(address -> !address.isEverywhere())
+                        .map(HostPort::host);
+        return Stream.concat(own, Stream.of(range.masked().nth(BigInteger.ONE).canonical()))
+                .distinct()
+                .toList();
     }
 
     public HostPort raftBind() {

@@ -20,6 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The keys of a YAML configuration file, overridden by {@code --key=value} arguments. Every key is
@@ -86,6 +87,26 @@ public final class Settings {
         }
         map.forEach((key, value) -> values.put(String.valueOf(key), value));
         return values;
+    }
+
+    /** All keys with a single value or a list, as {@code --key=value} takes them. */
+    SortedMap<String, String> asArguments() {
+        var arguments = new TreeMap<String, String>();
+        values.forEach(
+                (key, value) -> {
+                    if (value instanceof List<?> list) {
+                        if (!list.isEmpty()) {
+                            arguments.put(
+                                    key,
+                                    list.stream()
+                                            .map(String::valueOf)
+                                            .collect(Collectors.joining(",")));
+                        }
+                    } else if (value != null && !(value instanceof Map)) {
+                        arguments.put(key, value.toString());
+                    }
+                });
+        return arguments;
     }
 
     public String requireText(String key) {

@@ -1,5 +1,6 @@
 package io.trireme.deploy.status;
 
+import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.cluster.ClusterLayout.Member;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.HostPort;
@@ -70,7 +71,7 @@ interface ServerDiscovery {
             answer = client.get(own, StatusRoutes.MEMBERS);
         } catch (IOException _) {
             // Its own line of the status will say why.
-            return config.members();
+            return Membership.peers(config);
         }
         var members = new TreeMap<String, HostPort>();
         for (JsonNode member : answer.path("members")) {

@@ -22,7 +22,6 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 
 final class LocalClusterTest {
@@ -61,30 +60,6 @@ final class LocalClusterTest {
             ports.add(server.etcd().orElseThrow().port());
         }
         assertEquals(10, ports.size());
-    }
-
-    @Test
-    void serverFileWarnsThatEditsAreOverwritten() throws IOException {
-        Path file = open(ANY).configurationFile("server-1");
-        String written = Files.readString(file);
-        Files.writeString(file, written + "quota-backend-bytes: 16MiB\n");
-
-        open(ANY);
-
-        assertEquals(written, Files.readString(file));
-        assertTrue(written.startsWith("# Every `trireme up` overwrites this file."), written);
-    }
-
-    @Test
-    void keysInSettingsFileReachEveryServer() throws IOException {
-        Files.writeString(
-                open(ANY).folder().resolve("settings.yaml"),
-                "\ufeffscheduler-config: '/a b/#1: x.yaml'\r\ncontrollers: ['*', -ttl-controller]\r\n");
-
-        var config = open(ANY).configuration("server-3");
-
-        assertEquals(Optional.of(Path.of("/a b/#1: x.yaml")), config.scheduler().file());
-        assertEquals(Set.of("ttl-controller"), config.controllers().disabled());
     }
 
     private static Shape withRuntime(NodeRuntime runtime, Optional<Boolean> uplink) {

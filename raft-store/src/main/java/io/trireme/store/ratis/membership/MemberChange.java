@@ -139,11 +139,18 @@ sealed interface MemberChange {
                             || others.isEmpty()
                             || others.stream().filter(group::answers).count()
                                     > group.voters().size() / 2;
-            return quorum
-                    ? with(
-                            group,
-                            new Member(id, address, found.get().clientUrl(), found.get().learner()))
-                    : unhealthy();
+            return quorum ? with(group, moved(found.get())) : unhealthy();
+        }
+
+        /** A client URL on the same host as the peer address moves with it. */
+        private Member moved(Member member) {
+            String old = origin(member.address());
+            Optional<String> url = member.clientUrl().map(one -> one.replace(old, origin(address)));
+            return new Member(id, address, url, member.learner());
+        }
+
+        private static String origin(String address) {
+            return "https://" + address.substring(0, address.lastIndexOf(':') + 1);
         }
 
         @Override

@@ -83,7 +83,7 @@ public final class RaftSettings {
     }
 
     /** Of a message between members: an entry or a snapshot's chunk, and what stands around it. */
-    static int messageBytesMax(StoreLimits limits) {
+    public static int messageBytesMax(StoreLimits limits) {
         return Math.max(limits.entryBytesMax(), SNAPSHOT_CHUNK_BYTES) + MEBI;
     }
 

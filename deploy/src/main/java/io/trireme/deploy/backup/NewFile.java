@@ -1,4 +1,4 @@
-package io.trireme.deploy.command;
+package io.trireme.deploy.backup;
 
 import io.trireme.deploy.config.ConfigException;
 
@@ -15,7 +15,7 @@ import java.nio.file.StandardOpenOption;
  * A file that a command makes: there whole and on the disk, or not at all, and for its owner alone.
  * Until {@link #keep} it has another name beside its own.
  */
-final class NewFile implements AutoCloseable {
+public final class NewFile implements AutoCloseable {
     private final Path target;
     private final Path part;
 
@@ -29,7 +29,7 @@ final class NewFile implements AutoCloseable {
      *
      * @throws ConfigException if there is such a file, or no folder for it
      */
-    static NewFile begin(Path file) throws IOException {
+    public static NewFile begin(Path file) throws IOException {
         Path target = file.toAbsolutePath().normalize();
         if (Files.exists(target)) {
             throw new ConfigException(target + " already exists; name a new file");
@@ -44,12 +44,12 @@ final class NewFile implements AutoCloseable {
     }
 
     /** Writes what a file holds. */
-    interface Content {
+    public interface Content {
         void writeTo(OutputStream out) throws IOException;
     }
 
     /** Replaces what was written before. */
-    void write(Content content) throws IOException {
+    public void write(Content content) throws IOException {
         try (var channel =
                 FileChannel.open(
                         part, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
@@ -61,17 +61,17 @@ final class NewFile implements AutoCloseable {
     }
 
     /** The name that the file will have. */
-    Path target() {
+    public Path target() {
         return target;
     }
 
     /** What was written so far. */
-    Path part() {
+    public Path part() {
         return part;
     }
 
     /** Gives the file its own name, for good. */
-    Path keep() throws IOException {
+    public Path keep() throws IOException {
         Files.move(part, target);
         try (var channel = FileChannel.open(target.getParent(), StandardOpenOption.READ)) {
             channel.force(true);

@@ -1,0 +1,106 @@
+package io.trireme.deploy.address;
+
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.store.Members;
+import io.trireme.store.MembershipOutcome;
+import io.trireme.store.StoreException;
+import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.membership.MemberAddresses;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The store's members as one server knows them. */
+public final class Membership {
+    private static final Logger log = LoggerFactory.getLogger(Membership.class);
+
+    private Membership() {}
+
+    /**
+     * The members that the server's data directory names, whether the server runs or not. Those of
+     * the configuration stand in before its first start, and for a user who cannot read its data.
+     */
+    public static List<Members.Member> known(ServerConfig config) {
+        try {
+            var stored = MemberAddresses.stored(config.dataDir(), config.clusterId());
+            if (!stored.isEmpty()) {
+                return stored;
+            }
+        } catch (IOException | DataFolderException e) {
+            log.atDebug().setCause(e).log("using the members of the configuration");
+        }
+        return config.members().entrySet().stream()
+                .map(
+                        member ->
+                                new Members.Member(
+                                        member.getKey(),
+                                        member.getValue().toString(),
+                                        Optional.empty(),
+                                        false))
+                .toList();
+    }
+
+    /** The Raft address of each known member. */
+    public static SortedMap<String, HostPort> peers(ServerConfig config) {
+        var peers = new TreeMap<String, HostPort>();
+        for (var member : known(config)) {
+            HostPort.parse(member.address())
+                    .or(() -> Optional.ofNullable(config.members().get(member.id())))
+                    .ifPresent(address -> peers.put(member.id(), address));
+        }
+        return peers;
+    }
+
+    /** The etcd API of each server: the address in the membership, else the configured one. */
+    public static SortedMap<String, HostPort> etcdAddresses(ServerConfig config) {
+        var addresses = new TreeMap<String, HostPort>();
+        config.etcd().ifPresent(etcd -> addresses.putAll(etcd.members()));
+        for (var member : known(config)) {
+            member.clientUrl()
+                    .flatMap(url -> HostPort.parse(url.replaceFirst("^https://", "")))
+                    .ifPresent(address -> addresses.put(member.id(), address));
+        }
+        return addresses;
+    }
+
+    /** Whether the others cannot change the membership without this server. */
+    static boolean isOnlyVoter(String name, List<Members.Member> members) {
+        return members.stream()
+                .filter(member -> !member.learner())
+                .map(Members.Member::id)
+                .toList()
+                .equals(List.of(name));
+    }
+
+    /** Lets the only voter record its configured address, which nobody can do while it is down. */
+    public static void recordOwnAddress(ServerConfig config, Members members) {
+        HostPort bind = config.raftBind();
+        var spellings =
+                List.of(bind.toString(), bind.socketAddress().getHostString() + ":" + bind.port());
+        List<Members.Member> all = members.all();
+        if (!isOnlyVoter(config.name(), all)
+                || bind.isEverywhere()
+                || all.stream().anyMatch(member -> spellings.contains(member.address()))) {
+            return;
+        }
+        try {
+            if (members.update(config.name(), bind.toString())
+                    instanceof MembershipOutcome.Refused refused) {
+                log.atWarn()
+                        .addKeyValue("reason", refused.sentence())
+                        .log("new peer address rejected");
+            }
+        } catch (StoreException e) {
+            log.atWarn()
+                    .setCause(e)
+                    .log("new peer address not recorded; the next start tries again");
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.trireme.deploy.backup;
+
+import io.trireme.deploy.config.ServerConfig;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * One server's backups in a directory that others may share. A file's name holds the server's name,
+ * the start of the cluster id and the time; files with other names are never touched.
+ */
+public final class BackupDirectory {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+    private static final Pattern NAME = Pattern.compile("(trireme-.+-)(\\d{8}T\\d{6}Z)\\.backup");
+    private static final Pattern UNFINISHED =
+            Pattern.compile("(.+\\.backup)(\\.secrets)?\\.\\d+\\.part");
+    private static final int CLUSTER_ID_LENGTH = 8;
+
+    private final Path directory;
+    private final String prefix;
+
+    /** A scheduled backup of any server. */
+    public record Entry(Path file, Instant time) {}
+
+    public BackupDirectory(ServerConfig config) {
+        String cluster = config.clusterId().replaceAll("[^A-Za-z0-9]", "_");
+        this.directory = config.backups().directory();
+        this.prefix =
+                "trireme-%s-%s-"
+                        .formatted(
+                                config.name(),
+                                cluster.substring(
+                                        0, Math.min(cluster.length(), CLUSTER_ID_LENGTH)));
+    }
+
+    Path file(Instant time) {
+        return directory.resolve(prefix + TIME.format(time) + ".backup");
+    }
+
+    /** The scheduled backups of all servers and clusters, the oldest first. */
+    public List<Entry> all() throws IOException {
+        return files().stream()
+                .flatMap(file -> parse(file).stream())
+                .sorted(Comparator.comparing(Entry::time).thenComparing(Entry::file))
+                .toList();
+    }
+
+    /** This server's backups, the oldest first. */
+    List<Entry> own() throws IOException {
+        return all().stream().filter(this::isOwn).toList();
+    }
+
+    private boolean isOwn(Entry entry) {
+        return entry.file().equals(file(entry.time()));
+    }
+
+    private static Optional<Entry> parse(Path file) {
+        var name = NAME.matcher(file.getFileName().toString());
+        try {
+            return name.matches()
+                    ? Optional.of(new Entry(file, TIME.parse(name.group(2), Instant::from)))
+                    : Optional.empty();
+        } catch (DateTimeParseException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Deletes the oldest backups, but never the one just verified, whatever the clock has done. */
+    void retain(int count, Path verified) throws IOException {
+        var others =
+                own().stream().map(Entry::file).filter(file -> !file.equals(verified)).toList();
+        for (Path file : others.subList(0, Math.max(0, others.size() - (count - 1)))) {
+            Files.deleteIfExists(SealedSecrets.beside(file));
+            Files.deleteIfExists(file);
+        }
+    }
+
+    /** Deletes what this server was writing when it was killed. */
+    void deleteUnfinished() throws IOException {
+        for (Path file : files()) {
+            var name = UNFINISHED.matcher(file.getFileName().toString());
+            if (name.matches()
+                    && parse(directory.resolve(name.group(1))).filter(this::isOwn).isPresent()) {
+                Files.deleteIfExists(file);
+            }
+        }
+    }
+
+    private List<Path> files() throws IOException {
+        if (Files.notExists(directory)) {
+            return List.of();
+        }
+        try (var files = Files.list(directory)) {
+            return files.filter(Files::isRegularFile).toList();
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package io.trireme.deploy.backup;
+
+import io.trireme.apiserver.metrics.MetricSource;
+import io.trireme.apiserver.metrics.PrometheusText;
+import io.trireme.deploy.config.BackupSettings;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.store.Store;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A server's backup schedule and its metrics. The schedule continues across restarts. */
+public final class ScheduledBackups implements MetricSource, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ScheduledBackups.class);
+
+    /** The pause after the server's start and after a failure, unless the interval is shorter. */
+    private static final Duration PAUSE = Duration.ofMinutes(5);
+
+    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
+
+    private final ServerConfig config;
+    private final Duration interval;
+    private final BackupTask task;
+    private final BackupDirectory directory;
+    private final InstantSource clock;
+    private final AtomicLong failures = new AtomicLong();
+
+    /** A platform thread, since a backup computes for seconds without blocking. */
+    private final Thread thread = Thread.ofPlatform().daemon().name("backups").unstarted(this::run);
+
+    private volatile Instant lastSuccess = Instant.EPOCH;
+    private volatile boolean sealed;
+    private volatile boolean closed;
+
+    ScheduledBackups(ServerConfig config, BackupTask task, InstantSource clock) {
+        this.config = config;
+        this.interval = interval(config.backups());
+        this.task = task;
+        this.directory = new BackupDirectory(config);
+        this.clock = clock;
+    }
+
+    public static ScheduledBackups start(ServerConfig config, Store store, InstantSource clock) {
+        var task = new BackupTask(config, store, path -> Files.getFileStore(path).getUsableSpace());
+        var backups = new ScheduledBackups(config, task, clock);
+        if (backups.interval.isPositive()) {
+            backups.thread.start();
+        }
+        return backups;
+    }
+
+    private static Duration interval(BackupSettings settings) {
+        Path directory = settings.directory();
+        if (settings.interval().isPositive()
+                && !settings.explicit()
+                && !Files.isWritable(Files.exists(directory) ? directory : directory.getParent())) {
+            log.atWarn()
+                    .addKeyValue("directory", directory)
+                    .log(
+                            "scheduled backups are off: the default directory is not writable; set backup-dir");
+            return Duration.ZERO;
+        }
+        return settings.interval();
+    }
+
+    private void run() {
+        try {
+            Duration pause = resume();
+            while (!closed) {
+                Thread.sleep(pause);
+                pause = backUp();
+            }
+        } catch (InterruptedException _) {
+            // Closed.
+        }
+    }
+
+    /** Finds the last backup of an earlier run; returns the time until the next one. */
+    Duration resume() {
+        try {
+            for (var backup : directory.own()) {
+                if (!backup.time().isAfter(clock.instant())) {
+                    sealed = Files.exists(SealedSecrets.beside(backup.file()));
+                    lastSuccess = backup.time();
+                }
+            }
+        } catch (IOException | UncheckedIOException e) {
+            log.atWarn().addKeyValue("reason", e).log("cannot list earlier backups");
+        }
+        return Collections.max(
+                List.of(
+                        shortPause(),
+                        Duration.between(clock.instant(), lastSuccess.plus(interval))));
+    }
+
+    /** Takes a backup; returns the time until the next one. */
+    Duration backUp() {
+        Instant now = clock.instant();
+        Path file;
+        try {
+            file = task.run(now);
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            fail("backup failed", e);
+            return shortPause();
+        }
+        sealed = seal(file);
+        lastSuccess = now;
+        log.atInfo().addKeyValue("file", file).log("backup written and verified");
+        try {
+            directory.retain(config.backups().retention(), file);
+        } catch (IOException | UncheckedIOException e) {
+            fail("cannot delete old backups", e);
+        }
+        return interval;
+    }
+
+    private boolean seal(Path backup) {
+        try {
+            SealedSecrets.write(config, backup);
+            return true;
+        } catch (IOException | RuntimeException e) {
+            log.atWarn()
+                    .addKeyValue("file", backup)
+                    .addKeyValue("reason", e)
+                    .log("backup has no sealed secrets; keep a copy of pki-dir for a restore");
+            return false;
+        }
+    }
+
+    private void fail(String message, Throwable cause) {
+        if (!closed) {
+            failures.incrementAndGet();
+            log.atWarn()
+                    .addKeyValue("directory", config.backups().directory())
+                    .addKeyValue("reason", cause)
+                    .log(message);
+        }
+    }
+
+    private Duration shortPause() {
+        return Collections.min(List.of(PAUSE, interval));
+    }
+
+    @Override
+    public void print(PrometheusText text) {
+        print(
+                text,
+                "interval_seconds",
+                "The interval of scheduled backups; 0 if they are off.",
+                interval.toSeconds());
+        print(
+                text,
+                "last_success_timestamp_seconds",
+                "The time of the last verified backup; 0 if there is none.",
+                lastSuccess.getEpochSecond());
+        print(
+                text,
+                "secrets_sealed",
+                "Whether the last backup has sealed secrets beside it.",
+                sealed ? 1 : 0);
+        print(text, "failures_total", "Scheduled backups that failed.", failures.get());
+    }
+
+    private static void print(PrometheusText text, String suffix, String help, long value) {
+        String name = "trireme_backup_" + suffix;
+        text.head(name, help, name.endsWith("_total") ? "counter" : "gauge");
+        text.sample(name, List.of(), List.of(), (double) value);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+        try {
+            if (thread.isAlive()) {
+                thread.join(CLOSE_LIMIT);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

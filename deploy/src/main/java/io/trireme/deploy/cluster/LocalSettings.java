@@ -1,0 +1,66 @@
+package io.trireme.deploy.cluster;
+
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ConfigText;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Changes the keys that a user owns in the configurations of a local cluster's servers. */
+public final class LocalSettings {
+    private static final Pattern KEY = Pattern.compile("[a-z][a-z0-9-]*");
+
+    private LocalSettings() {}
+
+    /**
+     * Sets and removes keys in every server's file, or in none.
+     *
+     * @param set values as {@code --key=value} takes them, or YAML lists in brackets
+     * @return whether a file has changed
+     * @throws ConfigException if {@code up} owns a key, or a server would reject the result
+     */
+    public static boolean change(LocalCluster cluster, Map<String, String> set, List<String> unset)
+            throws IOException {
+        Stream.concat(set.keySet().stream(), unset.stream()).forEach(LocalSettings::requireUserKey);
+        var changed = new ArrayList<ConfigText>();
+        for (var server : cluster.layout().servers()) {
+            ConfigText before = ConfigText.read(cluster.configurationFile(server.name()));
+            ConfigText after = before;
+            for (String key : unset) {
+                after = after.remove(key);
+            }
+            for (var setting : set.entrySet()) {
+                String value = setting.getValue();
+                boolean list =
+                        value.startsWith("[") && value.endsWith("]") && value.lines().count() == 1;
+                after =
+                        after.put(
+                                setting.getKey(),
+                                setting.getKey()
+                                        + ": "
+                                        + (list ? value : ConfigText.scalar(value)));
+            }
+            if (!after.equals(before)) {
+                var _ = after.load();
+                changed.add(after);
+            }
+        }
+        for (ConfigText text : changed) {
+            ServerFile.save(text);
+        }
+        return !changed.isEmpty();
+    }
+
+    private static void requireUserKey(String key) {
+        if (!KEY.matcher(key).matches()) {
+            throw new ConfigException("\"" + key + "\" is not a configuration key");
+        }
+        if (ServerFile.OWN_KEYS.contains(key)) {
+            throw new ConfigException("`trireme up` sets " + key + " itself; it cannot be changed");
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.trireme.deploy.command;
+
+import io.trireme.api.names.IpAddress;
+import io.trireme.deploy.address.AddressChange;
+import io.trireme.deploy.config.ConfigException;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+
+/** Changes the address of this machine's server. */
+@Command(
+        name = "set-address",
+        description = {
+            "Moves a server to another IP address or host name; its ports stay.",
+            "Changes its certificates, the store's membership, its configuration and the agent.env beside it.",
+            "The server need not run. After a failure, run the command again."
+        },
+        mixinStandardHelpOptions = true)
+public final class SetAddressCommand implements Callable<Integer> {
+    private static final Pattern HOST_NAME =
+            Pattern.compile("(?![0-9.]+$)[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?");
+
+    @Spec private CommandSpec spec;
+
+    @Parameters(
+            paramLabel = "ADDRESS",
+            description = "the new IP address or host name, without a port")
+    private String address;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "the server's configuration (default: ${DEFAULT-VALUE})")
+    private Path file = Path.of("/etc/trireme/server.yaml");
+
+    @Option(names = "--dry-run", description = "print what would be changed, and exit")
+    private boolean dryRun;
+
+    @Option(
+            names = "--force",
+            description = "accept an address that this machine does not have yet")
+    private boolean force;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "how long to wait for the Raft leader (default: ${DEFAULT-VALUE})")
+    private int timeoutSeconds = 30;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        String host = requireHost();
+        PrintWriter out = spec.commandLine().getOut();
+        new AddressChange(file, host, dryRun, (what, how) -> out.println(what + ": " + how))
+                .run(InstantSource.system().instant(), Duration.ofSeconds(timeoutSeconds));
+        out.println(
+                dryRun
+                        ? "Nothing was changed (--dry-run)."
+                        : "Restart the server now, and the agent if this machine has one:\n  systemctl restart trireme-server trireme-agent");
+        out.flush();
+        return 0;
+    }
+
+    private String requireHost() {
+        String host = address.replaceFirst("^\\[(.*)]$", "$1");
+        Optional<IpAddress> ip = IpAddress.findStrict(host);
+        if (ip.isPresent() ? ip.get().isUnspecified() : !HOST_NAME.matcher(host).matches()) {
+            throw new ConfigException(
+                    "\"" + address + "\" is not a machine's IP address or host name; give no port");
+        }
+        if (!force) {
+            try (var socket = new ServerSocket()) {
+                socket.bind(new InetSocketAddress(host, 0));
+            } catch (IOException e) {
+                throw new ConfigException(
+                        "this machine cannot listen on %s (%s); assign the address first, or add --force"
+                                .formatted(host, e.getMessage()),
+                        e);
+            }
+        }
+        return host;
+    }
+}

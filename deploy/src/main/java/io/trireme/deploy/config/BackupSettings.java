@@ -1,0 +1,83 @@
+package io.trireme.deploy.config;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Set;
+import java.util.SortedMap;
+
+/**
+ * The settings of scheduled backups.
+ *
+ * @param explicit whether {@code backup-dir} was configured; the default is used only if writable
+ * @param interval zero if scheduled backups are off
+ * @param retention the number of this server's backups to keep
+ * @param clusterSettings the configured keys that are the same on all servers, with their values as
+ *     {@code --key=value} takes them; they are sealed beside each backup
+ */
+public record BackupSettings(
+        Path directory,
+        boolean explicit,
+        Duration interval,
+        int retention,
+        SortedMap<String, String> clusterSettings) {
+    private static final Duration INTERVAL_DEFAULT = Duration.ofHours(6);
+    private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
+    private static final Duration INTERVAL_MAX = Duration.ofDays(365);
+    private static final int RETENTION_DEFAULT = 8;
+    private static final int RETENTION_MAX = 10_000;
+
+    /** Keys that describe one machine or one incarnation of the cluster. */
+    private static final Set<String> LOCAL_KEYS =
+            Set.of(
+                    "name",
+                    "cluster-id",
+                    "data-dir",
+                    "pki-dir",
+                    "members",
+                    "join",
+                    "api-bind",
+                    "api-advertise",
+                    "etcd-bind",
+                    "etcd-members",
+                    "token-file",
+                    "scheduler-config",
+                    "backup-dir");
+
+    static BackupSettings off(Path dataDir) {
+        return new BackupSettings(
+                dataDir.toAbsolutePath().resolveSibling("backups"),
+                false,
+                Duration.ZERO,
+                RETENTION_DEFAULT,
+                Collections.emptySortedMap());
+    }
+
+    static BackupSettings load(Settings settings) {
+        Path data = settings.requirePath("data-dir").toAbsolutePath().normalize();
+        boolean explicit = settings.findText("backup-dir").isPresent();
+        Path directory =
+                explicit
+                        ? settings.requirePath("backup-dir").toAbsolutePath().normalize()
+                        : data.resolveSibling("backups");
+        if (explicit && directory.startsWith(data)) {
+            throw new ConfigException("backup-dir " + directory + " must lie outside data-dir");
+        }
+        boolean off =
+                settings.findText("backup-interval")
+                                .filter(text -> text.matches("0[hms]?"))
+                                .isPresent()
+                        || directory.equals(data);
+        SortedMap<String, String> shared = settings.asArguments();
+        shared.keySet().removeAll(LOCAL_KEYS);
+        return new BackupSettings(
+                directory,
+                explicit,
+                off
+                        ? Duration.ZERO
+                        : settings.duration(
+                                "backup-interval", INTERVAL_DEFAULT, INTERVAL_MIN, INTERVAL_MAX),
+                settings.number("backup-retention", RETENTION_DEFAULT, 1, RETENTION_MAX),
+                Collections.unmodifiableSortedMap(shared));
+    }
+}

@@ -1,0 +1,175 @@
+package io.trireme.deploy.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.codahale.metrics.MetricRegistry;
+
+import io.trireme.apiserver.metrics.LabelledMetrics;
+import io.trireme.apiserver.metrics.PrometheusText;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.store.Backup;
+import io.trireme.store.Store;
+import io.trireme.store.memory.ForwardingStore;
+import io.trireme.store.memory.InMemoryStore;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+final class ScheduledBackupsTest {
+    private static final Duration RETRY = Duration.ofMinutes(5);
+
+    @TempDir private Path root;
+    private final InMemoryStore store = new InMemoryStore();
+    private Instant now = Instant.parse("2030-01-01T00:00:00Z");
+    private long freeBytes = 10L << 30;
+
+    private ServerConfig config(String... overrides) throws IOException {
+        Files.createDirectories(root.resolve("store"));
+        Files.writeString(RecoveryKey.file(root), "A".repeat(43) + "=\n");
+        Path file =
+                Files.writeString(
+                        root.resolve("server.yaml"),
+                        """
+                name: s
+                cluster-id: memory
+                data-dir: %1$s/store
+                pki-dir: %1$s
+                members: {s: "192.0.2.7:2380"}
+                api-bind: 0.0.0.0:6443
+                backup-retention: 2
+                """
+                                .formatted(root));
+        return ServerConfig.load(file, List.of(overrides));
+    }
+
+    private ScheduledBackups backups(Store source, String... overrides) throws IOException {
+        var config = config(overrides);
+        return new ScheduledBackups(
+                config, new BackupTask(config, source, _ -> freeBytes), () -> now);
+    }
+
+    private List<String> files() throws IOException {
+        try (var files = Files.list(root.resolve("backups"))) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    private static void assertMetric(ScheduledBackups backups, String name, long value) {
+        String text =
+                PrometheusText.of(new LabelledMetrics(), new MetricRegistry(), List.of(backups));
+        assertTrue(text.contains("\ntrireme_backup_" + name + " " + value + "\n"), text);
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Test
+    void retentionDeletesOnlyThisServersOldBackups() throws IOException {
+        Path directory = Files.createDirectory(root.resolve("backups"));
+        for (String name :
+                List.of(
+                        "notes",
+                        "trireme-s-other-20200101T000000Z.backup",
+                        "trireme-s-memory-20200101T000000Z.backup.123.part")) {
+            Files.createFile(directory.resolve(name));
+        }
+        var backups = backups(store);
+
+        for (int i = 0; i < 3; i++) {
+            now = now.plus(backups.backUp());
+        }
+
+        assertEquals(
+                List.of(
+                        "notes",
+                        "trireme-s-memory-20300101T060000Z.backup",
+                        "trireme-s-memory-20300101T060000Z.backup.secrets",
+                        "trireme-s-memory-20300101T120000Z.backup",
+                        "trireme-s-memory-20300101T120000Z.backup.secrets",
+                        "trireme-s-other-20200101T000000Z.backup"),
+                files());
+        assertMetric(backups, "secrets_sealed", 1);
+    }
+
+    @Test
+    void newestBackupStaysWhenTheClockGoesBack() throws IOException {
+        var backups = backups(store, "--backup-retention=1");
+        now = now.minus(backups.backUp());
+
+        backups.backUp();
+
+        assertEquals("trireme-s-memory-20291231T180000Z.backup", files().getFirst());
+        assertEquals(2, files().size());
+    }
+
+    @Test
+    void backupThatWouldFillTheStoresDiskFailsAndKeepsTheLastGoodOne() throws IOException {
+        var backups = backups(store, "--backup-retention=1");
+        Instant good = now;
+        now = now.plus(backups.backUp());
+        List<String> before = files();
+        freeBytes = 1L << 30;
+
+        assertEquals(RETRY, backups.backUp());
+
+        assertEquals(before, files());
+        assertMetric(backups, "failures_total", 1);
+        assertMetric(backups, "last_success_timestamp_seconds", good.getEpochSecond());
+    }
+
+    @Test
+    void damagedBackupIsNotKept() throws IOException {
+        var damaging =
+                new ForwardingStore(store) {
+                    @Override
+                    public Backup backup() {
+                        return new Backup(3, new ByteArrayInputStream(new byte[3]));
+                    }
+                };
+
+        assertEquals(RETRY, backups(damaging).backUp());
+
+        assertEquals(List.of(), files());
+    }
+
+    @Test
+    void storeIsBackedUpWithoutARecoveryKey() throws IOException {
+        var backups = backups(store);
+        Files.delete(RecoveryKey.file(root));
+
+        backups.backUp();
+
+        assertEquals(List.of("trireme-s-memory-20300101T000000Z.backup"), files());
+        assertMetric(backups, "secrets_sealed", 0);
+    }
+
+    @Test
+    void scheduleContinuesAfterARestart() throws IOException {
+        assertEquals(RETRY, backups(store).resume());
+        backups(store).backUp();
+        now = now.plus(Duration.ofHours(2));
+
+        assertEquals(Duration.ofHours(4), backups(store).resume());
+    }
+
+    @Test
+    void intervalOfZeroSwitchesBackupsOff() throws IOException {
+        try (var backups =
+                ScheduledBackups.start(config("--backup-interval=0"), store, () -> now)) {
+            assertMetric(backups, "interval_seconds", 0);
+        }
+    }
+}

@@ -1,0 +1,215 @@
+package io.trireme.store.ratis.membership;
+
+import io.trireme.store.Members.Member;
+import io.trireme.store.MembershipOutcome;
+import io.trireme.store.ratis.config.StoreConfig;
+import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.StoredPeers;
+import io.trireme.store.ratis.rpc.RaftSettings;
+import io.trireme.store.ratis.transport.Call;
+import io.trireme.store.ratis.transport.Calls;
+import io.trireme.store.ratis.transport.PeerClient;
+import io.trireme.store.ratis.transport.PeerTls;
+
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupInfoReply;
+import org.apache.ratis.protocol.GroupInfoRequest;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.rpc.CallId;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Changes a member's address from outside its process, which need not run. It calls the other
+ * members' peer ports with the member's own certificate.
+ */
+public final class MemberAddresses implements AutoCloseable {
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+
+    private final String self;
+    private final RaftGroupId group;
+    private final ClientId client = ClientId.randomId();
+    private final PeerClient peers;
+
+    /** The address of each member, corrected by the responses. */
+    private final SortedMap<String, String> addresses = new TreeMap<>();
+
+    /** The last failure of each member. */
+    private final SortedMap<String, String> failures = new TreeMap<>();
+
+    public MemberAddresses(StoreConfig config, List<Member> members) throws IOException {
+        this.self = config.self();
+        this.group = RaftSettings.groupId(config);
+        this.peers =
+                new PeerClient(
+                        PeerTls.read(config.tls()), RaftSettings.messageBytesMax(config.limits()));
+        members.forEach(member -> addresses.put(member.id(), member.address()));
+    }
+
+    /**
+     * The last committed members that a data directory knows; empty before the first commit.
+     *
+     * @throws io.trireme.store.ratis.files.DataFolderException if it is not a readable data
+     *     directory
+     */
+    public static List<Member> stored(Path dataFolder, String clusterId) throws IOException {
+        Path log =
+                DataFolder.existing(dataFolder)
+                        .raft()
+                        .resolve(RaftSettings.groupId(clusterId).getUuid().toString());
+        return StoredPeers.read(log).orElse(List.of()).stream().map(StoredPeers::member).toList();
+    }
+
+    /**
+     * Has the leader record the member's addresses. Repeating it changes nothing.
+     *
+     * @param clientUrl empty to keep the recorded one
+     * @param dryRun whether to return the outcome without changing anything
+     * @throws IOException if no leader confirms it in time; the change may have been applied
+     */
+    public MembershipOutcome update(
+            String address, Optional<String> clientUrl, boolean dryRun, Duration limit)
+            throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos();
+        do {
+            // Its own old address is the least likely to respond.
+            for (String id :
+                    addresses.keySet().stream()
+                            .sorted(Comparator.comparing(self::equals))
+                            .toList()) {
+                try {
+                    Optional<MembershipOutcome> outcome = attempt(id, address, clientUrl, dryRun);
+                    if (outcome.isPresent()) {
+                        return outcome.get();
+                    }
+                    failures.put(id, "not the leader");
+                } catch (IOException e) {
+                    failures.put(id, String.valueOf(e.getMessage()));
+                }
+            }
+            Thread.sleep(PAUSE);
+        } while (System.nanoTime() - deadline < 0);
+        throw new IOException("no Raft leader confirmed the address in time: " + failures);
+    }
+
+    /** Empty if the member is not the leader, or has just handed leadership over. */
+    private Optional<MembershipOutcome> attempt(
+            String id, String address, Optional<String> clientUrl, boolean dryRun)
+            throws IOException {
+        GroupInfoReply reply = describe(id);
+        if (reply.getConf().isEmpty()) {
+            return Optional.empty();
+        }
+        var conf = reply.getConf().get();
+        List<Member> members = StoredPeers.peers(conf).stream().map(StoredPeers::member).toList();
+        members.forEach(member -> addresses.put(member.id(), member.address()));
+        if (!reply.getRoleInfoProto().hasLeaderInfo() || conf.getOldPeersCount() > 0) {
+            return Optional.empty();
+        }
+        var view = new GroupView(id, members, silent(members), Map.of());
+        List<Member> next;
+        switch (new MemberChange.Update(self, address).plan(view)) {
+            case MemberChange.Denied(var why) -> {
+                return Optional.of(why);
+            }
+            case MemberChange.Next(var planned) ->
+                    next = planned.stream().map(member -> withUrl(member, clientUrl)).toList();
+        }
+        if (!dryRun && !Set.copyOf(next).equals(Set.copyOf(members))) {
+            if (id.equals(self)) {
+                transferLeadership(view);
+                return Optional.empty();
+            }
+            send(
+                    id,
+                    Calls.CHANGE_MEMBERS,
+                    new SetConfigurationRequest(
+                            client,
+                            RaftPeerId.valueOf(id),
+                            group,
+                            CallId.getAndIncrement(),
+                            StoredPeers.change(conf, next)));
+        }
+        Member changed =
+                next.stream().filter(member -> member.id().equals(self)).findFirst().orElseThrow();
+        return Optional.of(new MembershipOutcome.Changed(changed, next));
+    }
+
+    private Member withUrl(Member member, Optional<String> clientUrl) {
+        return member.id().equals(self) && clientUrl.isPresent()
+                ? new Member(self, member.address(), clientUrl, member.learner())
+                : member;
+    }
+
+    /** Followers could not forward writes to a leader that listens at its old address. */
+    private void transferLeadership(GroupView view) throws IOException {
+        Member successor =
+                view.voters().stream()
+                        .filter(member -> !member.id().equals(self) && view.answers(member))
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new IOException(
+                                                "no other voting member can take over leadership"));
+        send(
+                self,
+                Calls.TRANSFER_LEADERSHIP,
+                new TransferLeadershipRequest(
+                        client,
+                        RaftPeerId.valueOf(self),
+                        group,
+                        CallId.getAndIncrement(),
+                        RaftPeerId.valueOf(successor.id()),
+                        CALL_LIMIT.toMillis()));
+    }
+
+    private Set<String> silent(List<Member> members) {
+        var silent = new TreeSet<String>();
+        for (Member member : members) {
+            try {
+                if (member.id().equals(self) || !describe(member.id()).isSuccess()) {
+                    silent.add(member.id());
+                }
+            } catch (IOException _) {
+                silent.add(member.id());
+            }
+        }
+        return silent;
+    }
+
+    private GroupInfoReply describe(String id) throws IOException {
+        var request =
+                new GroupInfoRequest(
+                        client, RaftPeerId.valueOf(id), group, CallId.getAndIncrement());
+        return peers.call(addresses.get(id), Calls.DESCRIBE_GROUP, request, CALL_LIMIT);
+    }
+
+    private <Q> void send(String id, Call<Q, RaftClientReply> call, Q request) throws IOException {
+        RaftClientReply reply = peers.call(addresses.get(id), call, request, CALL_LIMIT);
+        if (!reply.isSuccess()) {
+            throw reply.getException() == null
+                    ? new IOException("the leader rejected the request")
+                    : reply.getException();
+        }
+    }
+
+    @Override
+    public void close() {
+        peers.close();
+    }
+}
