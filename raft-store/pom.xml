@@ -38,9 +38,13 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The long ones first, so that no JVM ends long before the other. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-        <configuration><runOrder>reversealphabetical</runOrder></configuration>
+        <configuration>
+          <!-- The long ones first, so that no JVM ends long before the other. -->
+          <runOrder>reversealphabetical</runOrder>
+          <!-- A server's compiler options (decision 0026): without C2, TLS gets no AES instructions. -->
+          <argLine>${test.jvm.args} -Xmx1536m -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500 -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.005 -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.005</argLine>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId>

@@ -60,7 +60,11 @@ tuning() {
     server) common+=(-Xms64m "-Xmx${TRIREME_HEAP_MAX:-$(default_server_heap)}"
       -XX:+UseG1GC -XX:+UseTransparentHugePages
       -XX:MaxMetaspaceSize=192m -XX:ReservedCodeCacheSize=96m -Xss512k
-      -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500) ;;
+      -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500
+      # Only code that C2 has compiled uses the processor's AES instructions, and Raft's TLS needs them at once.
+      -XX:CompileCommand=quiet
+      '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.005'
+      '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.005') ;;
     # An agent runs on every node, so resident memory counts most: a small young generation, a heap that
     # shrinks after a full collection, machine code only for what is hot, one Netty arena of small chunks,
     # and freed native memory returned.
