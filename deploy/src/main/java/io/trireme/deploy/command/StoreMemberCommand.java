@@ -89,7 +89,9 @@ public final class StoreMemberCommand implements Runnable {
                             client,
                             options,
                             dryRun -> dryRun.add(address, !voter, options.timeout.orElse(LIMIT)));
-            planned.ifPresent(waiting -> requireName(waiting, name));
+            if (planned.isPresent()) {
+                requireName(planned.get(), name);
+            }
             Listed added = options.dryRun ? planned.orElseThrow() : add(client, address, !voter);
             var report = report(options.output);
             report.say(
@@ -112,10 +114,10 @@ public final class StoreMemberCommand implements Runnable {
         }
     }
 
-    private static void requireName(Listed waiting, String name) {
+    private static void requireName(Listed waiting, String name) throws IOException {
         if (!waiting.member().id().equals(name)) {
-            throw new ConfigException(
-                    "the server at %s is %s, not %s"
+            throw new IOException(
+                    "the server at %s is %s, not %s; nothing was changed"
                             .formatted(waiting.member().address(), waiting.member().id(), name));
         }
     }

@@ -6,6 +6,8 @@ import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.MemberVersion;
 import io.trireme.store.ratis.transport.PeerClient;
 
+import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -63,10 +65,21 @@ public final class PeerVersions {
         }
     }
 
-    /** Why a server cannot become a member; empty if its build fits the cluster. */
+    /**
+     * Why a server cannot become a member; empty if its build fits the cluster.
+     *
+     * @throws ReconfigurationTimeoutException if it does not respond, as Ratis reports that
+     */
     Optional<String> findMismatch(String id, String address) throws IOException {
-        return ask(id, address)
-                .findMismatch(cluster.get())
+        MemberVersion version;
+        try {
+            version = ask(id, address);
+        } catch (IOException e) {
+            var silent = new ReconfigurationTimeoutException(id + " did not report its version");
+            silent.addSuppressed(e);
+            throw silent;
+        }
+        return version.findMismatch(cluster.get())
                 .map(why -> "%s at %s is %s".formatted(id, address, why));
     }
 

@@ -286,7 +286,7 @@ public final class ReplicatedMembers implements Members {
         }
         MemberChange.Plan plan = change.plan(group);
         if (plan instanceof Next && change instanceof MemberChange.Add(var member)) {
-            Optional<String> mismatch = versions.findMismatch(member.id(), member.address());
+            Optional<String> mismatch = findMismatch(member);
             if (mismatch.isPresent()) {
                 return Optional.of(new Refused(Refusal.NOT_WAITING, mismatch.get()));
             }
@@ -308,6 +308,20 @@ public final class ReplicatedMembers implements Members {
                 yield Optional.of(done(change, members, group.members()));
             }
         };
+    }
+
+    private Optional<String> findMismatch(Member joining) throws IOException {
+        try {
+            return versions.findMismatch(joining.id(), joining.address());
+        } catch (ReconfigurationTimeoutException e) {
+            if (dryRun) {
+                throw e;
+            }
+            // The leader asks too, and only it knows whether an earlier attempt is still in
+            // progress.
+            LOG.atDebug().setCause(e).log("the joining server did not report its version");
+            return Optional.empty();
+        }
     }
 
     private static boolean leads(MemberChange change, GroupView group) {
