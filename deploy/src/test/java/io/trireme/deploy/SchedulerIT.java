@@ -213,7 +213,7 @@ final class SchedulerIT {
                   TaintToleration: node(s) had untolerated taint(s)
                     -> tolerate the taint team=ml:NoSchedule
                   NodeResourcesFit: Insufficient cpu
-                    -> needs 500m more cpu: requests 1500m, and 0 of 1 are taken
+                    -> needs a node with more cpu: requests 1500m, and 1 is allocatable
                 """,
                                         output(explain("big"))));
     }

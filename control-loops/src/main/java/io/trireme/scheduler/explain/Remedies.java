@@ -86,6 +86,12 @@ final class Remedies {
                     .formatted(node.podCount(), node.allowedPods());
         }
         String name = reason.substring(INSUFFICIENT.length());
+        long request = pod.requests().amount(name);
+        long allocatable = node.allocatable().amount(name);
+        if (request > allocatable) {
+            return "needs a node with more %s: requests %s, and %s is allocatable"
+                    .formatted(name, quantity(name, request), quantity(name, allocatable));
+        }
         long missing = missing(name, node);
         if (missing <= 0) {
             return "the free " + name + " is reserved for pods that are nominated to the node";
@@ -94,9 +100,9 @@ final class Remedies {
                 .formatted(
                         quantity(name, missing),
                         name,
-                        quantity(name, pod.requests().amount(name)),
+                        quantity(name, request),
                         quantity(name, node.requested().amount(name)),
-                        quantity(name, node.allocatable().amount(name)));
+                        quantity(name, allocatable));
     }
 
     private static String quantity(String resource, long amount) {

@@ -101,6 +101,24 @@ final class ExplainerTest {
     }
 
     @Test
+    void requestAboveAllocatableNeedsAnotherNode() {
+        var node = node("n1", "a", pod("other", requests("cpu: 1500m, memory: 256Mi")));
+        assertEquals(
+                List.of(
+                        "needs a node with more cpu: requests 2500m, and 2 is allocatable",
+                        "needs a node with more example.org/gpu: requests 1, and 0 is allocatable",
+                        "needs 256Mi more memory: requests 1Gi, and 256Mi of 1Gi are taken"),
+                remedies(
+                        requests("cpu: 2500m, example.org/gpu: '1', memory: 1Gi"),
+                        rejected(
+                                node,
+                                "NodeResourcesFit",
+                                "Insufficient cpu",
+                                "Insufficient example.org/gpu",
+                                "Insufficient memory")));
+    }
+
+    @Test
     void onlyTheBlockingTaintIsNamed() {
         assertEquals(
                 List.of("tolerate the taint team=ml:NoSchedule"),
