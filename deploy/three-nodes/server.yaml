@@ -156,7 +156,7 @@ etcd-bind: 127.0.0.1:2379
 
 # A node that has not renewed its Lease for this long becomes NotReady and is tainted. The second key applies to
 # nodes that never posted a status. A kubelet renews its Lease every 10 s.
-# node-monitor-grace-period: 40s
+# node-monitor-grace-period: 50s
 # node-startup-grace-period: 60s
 
 # The number of failed nodes per second and zone whose pods are evicted. If most nodes of a zone have failed, a

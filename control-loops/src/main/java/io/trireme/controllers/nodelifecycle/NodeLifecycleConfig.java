@@ -13,13 +13,12 @@ import java.time.Duration;
 public record NodeLifecycleConfig(
         Duration gracePeriod, Duration startupGracePeriod, double evictionsPerSecond) {
     /**
-     * 40 s where Kubernetes waits 50 s: a stock kubelet renews its Lease every 10 s, and when its
-     * server falls silent it gives a call 10 s and a connection two of them before it goes to
-     * another. A new leader starts to count anew, so an outage of the control plane takes no node
-     * down. One node a second where Kubernetes has one in ten.
+     * The grace period is Kubernetes' 50 s, because a stock kubelet needs up to 45 s to leave a
+     * silent server. A new leader restarts the period, so an outage of the control plane takes no
+     * node down. One node a second where Kubernetes has one in ten.
      */
     public static final NodeLifecycleConfig DEFAULT =
-            new NodeLifecycleConfig(Duration.ofSeconds(40), Duration.ofSeconds(60), 1);
+            new NodeLifecycleConfig(Duration.ofSeconds(50), Duration.ofSeconds(60), 1);
 
     public NodeLifecycleConfig {
         if (!gracePeriod.isPositive() || startupGracePeriod.compareTo(gracePeriod) < 0) {

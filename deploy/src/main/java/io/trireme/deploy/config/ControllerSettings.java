@@ -26,6 +26,7 @@ public record ControllerSettings(
     private static final String ALL = "*";
     private static final String GRACE_PERIOD = "node-monitor-grace-period";
     private static final String STARTUP_GRACE_PERIOD = "node-startup-grace-period";
+    private static final Duration EARLIER_GRACE_PERIOD = Duration.ofSeconds(40);
     private static final String HPA = "horizontal-pod-autoscaler-";
     private static final double EVICTION_RATE_MAX = 1_000;
     private static final Duration PERIOD_MIN = Duration.ofSeconds(1);
@@ -80,8 +81,17 @@ public record ControllerSettings(
 
     private static NodeLifecycleConfig nodeLifecycle(Settings settings) {
         var usual = NodeLifecycleConfig.DEFAULT;
+        // A configuration that was valid with the earlier default stays valid.
+        Duration givenStartup = settings.duration(STARTUP_GRACE_PERIOD, usual.gracePeriod());
+        boolean justBelow =
+                givenStartup.compareTo(EARLIER_GRACE_PERIOD) >= 0
+                        && givenStartup.compareTo(usual.gracePeriod()) < 0;
         Duration grace =
-                settings.duration(GRACE_PERIOD, usual.gracePeriod(), PERIOD_MIN, PERIOD_MAX);
+                settings.duration(
+                        GRACE_PERIOD,
+                        justBelow ? givenStartup : usual.gracePeriod(),
+                        PERIOD_MIN,
+                        PERIOD_MAX);
         // One that is not given follows the other where that is longer.
         Duration startupPreset = usual.withGracePeriod(grace).startupGracePeriod();
         Duration startup =
