@@ -11,7 +11,19 @@ public final class NodeAgentNames {
     /** With the value "true", it opts a kubelet-serving CSR in to automatic approval. */
     public static final String AUTO_APPROVE_ANNOTATION = "trireme.io/auto-approve";
 
+    /** The domain of {@link #kubeletName}. It exists only in certificates, not in DNS. */
+    public static final String KUBELET_DOMAIN = ".kubelet.trireme.internal";
+
     private NodeAgentNames() {}
+
+    /**
+     * The name that API servers accept in a kubelet's serving certificate in place of the node's
+     * address. A node on a server's machine uses it: a certificate for that address would also be
+     * valid for the API server.
+     */
+    public static String kubeletName(String nodeName) {
+        return nodeName + KUBELET_DOMAIN;
+    }
 
     /** The cluster DNS address of a Service range: its tenth, if it has one. */
     public static Optional<IpAddress> findClusterDns(IpRange serviceRange) {

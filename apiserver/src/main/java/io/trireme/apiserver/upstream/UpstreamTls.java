@@ -31,8 +31,18 @@ public final class UpstreamTls {
     private final Contexts contexts;
     private final boolean verified;
     private final Optional<String> serverName;
+    private final Optional<String> alternativeName;
 
     private UpstreamTls(Contexts contexts, boolean verified, Optional<String> serverName) {
+        this(contexts, verified, serverName, Optional.empty());
+    }
+
+    private UpstreamTls(
+            Contexts contexts,
+            boolean verified,
+            Optional<String> serverName,
+            Optional<String> alternativeName) {
+        this.alternativeName = alternativeName;
         this.contexts = contexts;
         this.verified = verified;
         this.serverName = serverName;
@@ -71,6 +81,11 @@ public final class UpstreamTls {
     /** The name that is asked for (SNI) and must stand in the certificate, if not the host's. */
     public UpstreamTls withServerName(String name) {
         return new UpstreamTls(contexts, verified, Optional.of(name));
+    }
+
+    /** Also accepts a certificate that has this name but not the host's. */
+    public UpstreamTls withAlternativeName(String name) {
+        return new UpstreamTls(contexts, verified, serverName, Optional.of(name));
     }
 
     private static SSLContext context(TrustManager[] trust, Optional<ClientIdentity.Keys> identity)
@@ -127,7 +142,10 @@ public final class UpstreamTls {
         if (verified) {
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
         }
-        if (IpLiteral.parse(name).isEmpty()) {
+        if (alternativeName.isPresent()) {
+            // The JDK matches the certificate against the SNI name first, then against the host.
+            parameters.setServerNames(serverNames(alternativeName.get()));
+        } else if (IpLiteral.parse(name).isEmpty()) {
             parameters.setServerNames(serverNames(name));
         }
         socket.setSSLParameters(parameters);

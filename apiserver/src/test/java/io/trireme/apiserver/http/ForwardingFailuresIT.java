@@ -142,7 +142,13 @@ final class ForwardingFailuresIT {
         var stranger =
                 UpstreamTls.verifying(
                         List.of(new TestPki("CN=other-ca").certificate()), Optional.empty());
-        for (var tls : List.of(stranger, own.withServerName("kubelet.example.com"))) {
+        for (var tls :
+                List.of(
+                        stranger,
+                        own.withServerName("kubelet.example.com"),
+                        own.withServerName("kubelet.example.com")
+                                .withAlternativeName("other.example.com"),
+                        stranger.withAlternativeName("localhost"))) {
             String failure =
                     failure(
                             Forwarding.to(

@@ -173,6 +173,7 @@ final class KubeletStreamsIT {
     void kubeletOfAnotherAuthorityIsNotBelievedUnlessTheReaderWants() throws Exception {
         String refused = get(PODS + "/strange/log").body();
         assertTrue(refused.contains("tls: failed to verify certificate: x509"), refused);
+        assertTrue(refused.contains("set serverTLSBootstrap: true"), refused);
         var insecure = get(PODS + "/strange/log?insecureSkipTLSVerifyBackend=true");
         assertEquals("one\ntwo\n", insecure.body());
     }

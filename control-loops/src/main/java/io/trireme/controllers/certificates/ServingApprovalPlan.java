@@ -9,6 +9,7 @@ import io.trireme.api.pem.CertificateRequest;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -64,12 +65,22 @@ record ServingApprovalPlan(
         if (hosts.isEmpty()) {
             return Optional.of("it has a name that is neither a host name nor an IP address");
         }
-        return hosts.get().stream().flatMap(host -> findObjection(host).stream()).findFirst();
+        String kubeletName = NodeAgentNames.kubeletName(nodeName(request));
+        return hosts.get().stream()
+                .filter(
+                        host ->
+                                !host.equalsIgnoreCase(kubeletName)
+                                        || contains(apiServerHosts, host))
+                .flatMap(host -> findObjection(host).stream())
+                .findFirst();
     }
 
     Optional<String> findObjection(String host) {
         if (!contains(nodeAddresses, host)) {
             return Optional.of(host + " is not among the Node's addresses");
+        }
+        if (host.toLowerCase(Locale.ROOT).contains(NodeAgentNames.KUBELET_DOMAIN)) {
+            return Optional.of(host + " is reserved for another node");
         }
         if (contains(apiServerHosts, host)) {
             return Optional.of(host + " belongs to an API server");

@@ -54,6 +54,7 @@ final class ServingApprovalPlanTest {
         "api.example.org, belongs to an API server",
         "192.0.2.11, belongs to an API server",
         "2001:db8::11, belongs to an API server",
+        "other.kubelet.trireme.internal, is reserved for another node",
         "10.96.0.1, is in a Service range",
         "web, is a Service's name",
         "web.shop, is a Service's name",

@@ -161,7 +161,7 @@ public final class Agent implements AutoCloseable {
                         settings.port());
         var kubelet = add(Kubelet.open(kubeletConfig, node, runtime));
         add(LogRotator.open(runtime));
-        var certificate = add(ServingCertificate.open(node, directory));
+        var certificate = add(ServingCertificate.open(node, directory, cluster.servers()));
         var bind = new InetSocketAddress(config.nodeAddress(), settings.port());
         try {
             add(

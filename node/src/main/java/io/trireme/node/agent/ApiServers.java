@@ -13,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,7 +31,7 @@ import java.util.stream.Stream;
  */
 final class ApiServers {
     private static final Logger log = LoggerFactory.getLogger(ApiServers.class);
-    private static final String FILE = "api-servers";
+    static final String FILE = "api-servers";
 
     private final List<URI> configured;
     private final DataDirectory directory;
@@ -61,7 +62,7 @@ final class ApiServers {
         return new ApiServers(configured, stored, directory, random);
     }
 
-    private static List<URI> parse(byte[] file) {
+    static List<URI> parse(byte[] file) {
         return new String(file, UTF_8)
                 .lines()
                 .filter(line -> !line.isBlank())
@@ -108,6 +109,13 @@ final class ApiServers {
                                 // The last known servers stay until the slice is created again.
                             }
                         });
+    }
+
+    boolean hasAddress(InetAddress address) {
+        var wanted = IpAddress.find(address.getHostAddress());
+        return Stream.concat(configured.stream(), discovered.stream())
+                .map(server -> IpAddress.find(server.getHost().replaceAll("[\\[\\]]", "")))
+                .anyMatch(found -> found.isPresent() && found.equals(wanted));
     }
 
     void update(EndpointSlice slice) {

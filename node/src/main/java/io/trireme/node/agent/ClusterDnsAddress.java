@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 final class ClusterDnsAddress {
     private static final Logger log = LoggerFactory.getLogger(ClusterDnsAddress.class);
-    private static final String FILE = "cluster-dns";
+    static final String FILE = "cluster-dns";
     private static final Duration RECHECK_TIMEOUT = Duration.ofDays(1);
 
     private final ApiClient client;

@@ -25,9 +25,10 @@ import javax.security.auth.x500.X500Principal;
 /**
  * One of a node's two certificates: its subject, its names, and the request (PKCS #10) for it.
  *
- * @param address present for the serving certificate, empty for the client certificate
+ * @param dnsName of a serving certificate
+ * @param address of a serving certificate. The client certificate has neither
  */
-record NodeCertificate(String nodeName, Optional<InetAddress> address) {
+record NodeCertificate(String nodeName, Optional<String> dnsName, Optional<InetAddress> address) {
     private static final String ECDSA_WITH_SHA256 = "2a8648ce3d040302";
     private static final String EXTENSION_REQUEST = "2a864886f70d01090e";
     private static final String SUBJECT_ALT_NAME = "551d11";
@@ -40,15 +41,27 @@ record NodeCertificate(String nodeName, Optional<InetAddress> address) {
     private static final int IP_ADDRESS = 0x87;
 
     static NodeCertificate client(String nodeName) {
-        return new NodeCertificate(nodeName, Optional.empty());
+        return new NodeCertificate(nodeName, Optional.empty(), Optional.empty());
     }
 
     static NodeCertificate serving(String nodeName, InetAddress address) {
-        return new NodeCertificate(nodeName, Optional.of(address));
+        // Clients never match a DNS name that is an address, as some nodes' names are.
+        var dnsName = Optional.of(nodeName).filter(name -> IpAddress.find(name).isEmpty());
+        return new NodeCertificate(nodeName, dnsName, Optional.of(address));
+    }
+
+    /** The serving certificate of a node that shares its address with an API server. */
+    static NodeCertificate servingOnServer(String nodeName) {
+        return new NodeCertificate(
+                nodeName, Optional.of(NodeAgentNames.kubeletName(nodeName)), Optional.empty());
+    }
+
+    private boolean isServing() {
+        return dnsName.isPresent() || address.isPresent();
     }
 
     String purpose() {
-        return address.isPresent() ? "serving" : "client";
+        return isServing() ? "serving" : "client";
     }
 
     String fileName() {
@@ -58,7 +71,9 @@ record NodeCertificate(String nodeName, Optional<InetAddress> address) {
     /** Whether a stored certificate was issued for this node's present name and address. */
     boolean matches(X509Certificate certificate) {
         return subject().equals(certificate.getSubjectX500Principal())
-                && address.map(ip -> ApiTls.names(certificate).contains(ip.getHostAddress()))
+                && address.map(InetAddress::getHostAddress)
+                        .or(() -> dnsName)
+                        .map(ApiTls.names(certificate)::contains)
                         .orElse(true);
     }
 
@@ -79,7 +94,7 @@ record NodeCertificate(String nodeName, Optional<InetAddress> address) {
                 "node-" + purpose() + "-" + CaHash.sha256(key.getPublic()).substring(0, 20));
         var spec = new CertificateSigningRequestSpec();
         spec.setRequest(Base64.getEncoder().encodeToString(pkcs10(key).getBytes(US_ASCII)));
-        if (address.isPresent()) {
+        if (isServing()) {
             metadata.setAnnotations(Map.of(NodeAgentNames.AUTO_APPROVE_ANNOTATION, "true"));
             spec.setSignerName("kubernetes.io/kubelet-serving");
             spec.setUsages(List.of("digital signature", "server auth"));
@@ -104,8 +119,7 @@ record NodeCertificate(String nodeName, Optional<InetAddress> address) {
                         Der.element(INTEGER, new byte[] {0}),
                         subject().getEncoded(),
                         key.getPublic().getEncoded(),
-                        Der.element(
-                                ATTRIBUTES, address.map(this::namesAttribute).orElse(new byte[0])));
+                        Der.element(ATTRIBUTES, isServing() ? namesAttribute() : new byte[0]));
         try {
             var signer = Signature.getInstance("SHA256withECDSA");
             signer.initSign(key.getPrivate());
@@ -121,13 +135,13 @@ record NodeCertificate(String nodeName, Optional<InetAddress> address) {
         }
     }
 
-    private byte[] namesAttribute(InetAddress ip) {
-        byte[] ipName = Der.element(IP_ADDRESS, ip.getAddress());
-        // Clients never match a DNS name that is an address, as some nodes' names are.
+    private byte[] namesAttribute() {
         byte[] names =
-                IpAddress.find(nodeName).isPresent()
-                        ? Der.sequence(ipName)
-                        : Der.sequence(Der.element(DNS_NAME, nodeName.getBytes(US_ASCII)), ipName);
+                Der.sequence(
+                        dnsName.map(name -> Der.element(DNS_NAME, name.getBytes(US_ASCII)))
+                                .orElse(new byte[0]),
+                        address.map(ip -> Der.element(IP_ADDRESS, ip.getAddress()))
+                                .orElse(new byte[0]));
         byte[] extension =
                 Der.sequence(Der.objectId(SUBJECT_ALT_NAME), Der.element(OCTET_STRING, names));
         return Der.sequence(

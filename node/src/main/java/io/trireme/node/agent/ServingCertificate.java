@@ -10,6 +10,7 @@ import io.trireme.node.task.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The kubelet's serving certificate, requested in the background and rotated. */
@@ -24,17 +25,28 @@ final class ServingCertificate implements AutoCloseable {
         this.rotation = rotation;
     }
 
-    /** Returns at once. A stored certificate is used only if it has the node's present address. */
-    static ServingCertificate open(NodeContext node, DataDirectory directory) throws IOException {
+    /** Returns at once. A stored certificate is used only if API servers would accept it. */
+    static ServingCertificate open(NodeContext node, DataDirectory directory, ApiServers servers)
+            throws IOException {
         var wanted = NodeCertificate.serving(node.nodeName(), node.nodeAddress());
+        var onServer = NodeCertificate.servingOnServer(node.nodeName());
         Optional<Credential> stored =
                 directory
                         .find(wanted.fileName(), Credential::parse)
-                        .filter(credential -> wanted.matches(credential.certificate()));
+                        .filter(
+                                credential ->
+                                        wanted.matches(credential.certificate())
+                                                || onServer.matches(credential.certificate()));
         var rotation = new CertificateRotation(wanted, directory, node.clock(), node.random());
         var certificate = new ServingCertificate(rotation);
         stored.ifPresent(certificate::use);
-        rotation.start(stored, _ -> request(node, wanted), certificate::use);
+        rotation.start(
+                stored,
+                _ ->
+                        request(
+                                node,
+                                () -> servers.hasAddress(node.nodeAddress()) ? onServer : wanted),
+                certificate::use);
         return certificate;
     }
 
@@ -47,7 +59,7 @@ final class ServingCertificate implements AutoCloseable {
         current = Optional.of(new KeyMaterial(credential.certificatePem(), credential.keyPem()));
     }
 
-    private static Credential request(NodeContext node, NodeCertificate wanted)
+    private static Credential request(NodeContext node, Supplier<NodeCertificate> wanted)
             throws IOException, InterruptedException {
         var deadline = Deadline.in(APPROVAL_TIMEOUT);
         // The approver compares the request with the Node's addresses, so they must come first.
@@ -55,7 +67,7 @@ final class ServingCertificate implements AutoCloseable {
         while (!Retries.until(deadline, "read the Node", () -> reportsAddress(node))) {
             Thread.sleep(backoff.next());
         }
-        return CertificateRequests.obtain(node.client(), wanted, deadline);
+        return CertificateRequests.obtain(node.client(), wanted.get(), deadline);
     }
 
     private static boolean reportsAddress(NodeContext node) throws InterruptedException {

@@ -19,8 +19,8 @@ import java.util.List;
  * The CNI configuration file. It does not name the loopback plugin, because containerd runs that
  * for every pod by itself.
  */
-final class CniConfig {
-    static final String FILE_NAME = "10-trireme.conflist";
+public final class CniConfig {
+    public static final String FILE_NAME = "10-trireme.conflist";
 
     private CniConfig() {}
 

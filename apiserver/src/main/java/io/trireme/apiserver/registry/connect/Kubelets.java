@@ -1,10 +1,12 @@
 package io.trireme.apiserver.registry.connect;
 
 import io.trireme.api.GroupResource;
+import io.trireme.api.names.NodeAgentNames;
 import io.trireme.apiserver.registry.admission.LiveReader;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.upstream.Destination;
+import io.trireme.apiserver.upstream.UpstreamException;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -43,7 +45,26 @@ final class Kubelets {
         if (port <= 0) {
             requireRealNode(node);
         }
-        return Destination.https(address(node), port > 0 ? port : config.port(), config.tls());
+        String name = NodeAgentNames.kubeletName(node.path("metadata").path("name").asString(""));
+        return Destination.https(
+                address(node),
+                port > 0 ? port : config.port(),
+                config.tls().withAlternativeName(name));
+    }
+
+    /** A failure's message, with the remedy if the kubelet has no certificate of this cluster. */
+    static String explain(UpstreamException failure) {
+        String message = failure.getMessage();
+        if (failure.reason() != UpstreamException.Reason.TLS) {
+            return message;
+        }
+        if (message.contains("PKIX path")) {
+            return "tls: failed to verify certificate: x509: certificate signed by unknown authority; set serverTLSBootstrap: true in the kubelet's configuration, then approve its request (kubectl get csr; kubectl certificate approve NAME)";
+        }
+        return message
+                + (message.contains("internal_error")
+                        ? "; the kubelet may be waiting for its serving certificate (kubectl get csr; kubectl certificate approve NAME)"
+                        : "");
     }
 
     /** The same kubelet, whatever certificate it shows. */

@@ -98,7 +98,7 @@ final class PodStreams {
                             + to.destination().url()
                             + to.pathAndQuery()
                             + "\": "
-                            + e.getMessage());
+                            + Kubelets.explain(e));
         }
         if (reply.status() < 200 || reply.status() > 206) {
             throw refused(reply, info);
@@ -152,7 +152,7 @@ final class PodStreams {
         try {
             return upstream.forward(request, to);
         } catch (UpstreamException e) {
-            throw Failures.plain("error dialing backend: " + e.getMessage());
+            throw Failures.plain("error dialing backend: " + Kubelets.explain(e));
         }
     }
 

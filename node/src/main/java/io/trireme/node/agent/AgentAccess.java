@@ -1,0 +1,62 @@
+package io.trireme.node.agent;
+
+import io.trireme.api.pem.Pem;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+import javax.net.ssl.SSLContext;
+
+/** The agent's ways to reach API servers, for the commands that set up and remove a node. */
+public final class AgentAccess {
+    private final Path state;
+    private final String nodeName;
+
+    /** Only reads the data directory, so the agent may be running. */
+    public AgentAccess(Path dataDirectory, String nodeName) {
+        this.state = dataDirectory.resolve("agent");
+        this.nodeName = nodeName;
+    }
+
+    /**
+     * Performs one TLS handshake, and returns a context that trusts only API servers of that CA.
+     *
+     * @throws AgentConfigException if the server presents another CA
+     */
+    public static SSLContext pinnedTls(URI server, CaHash pin) throws IOException {
+        var cas = List.of(CaDiscovery.fetch(List.of(server), pin));
+        return ApiTls.context(_ -> cas, Optional.empty());
+    }
+
+    /** A context with a client certificate that trusts the CA's API servers at any address. */
+    public static SSLContext mutualTls(Path ca, Path certificate, Path key) throws IOException {
+        var cas = Pem.certificates(Files.readAllBytes(ca));
+        var credential =
+                new Credential(
+                        Pem.certificates(Files.readAllBytes(certificate)),
+                        Pem.privateKey(Files.readAllBytes(key)));
+        return ApiTls.context(_ -> cas, Optional.of(credential));
+    }
+
+    /** A context with the node's client certificate; empty until the node has joined. */
+    public Optional<SSLContext> findTls() throws IOException {
+        Path file = state.resolve(NodeCertificate.client(nodeName).fileName());
+        return Files.exists(file)
+                ? Optional.of(mutualTls(state.resolve("ca.crt"), file, file))
+                : Optional.empty();
+    }
+
+    public boolean hasServingCertificate() {
+        return Files.exists(state.resolve(NodeCertificate.servingOnServer(nodeName).fileName()));
+    }
+
+    /** The last known endpoints of the {@code kubernetes} Service. */
+    public List<URI> knownServers() throws IOException {
+        Path file = state.resolve(ApiServers.FILE);
+        return Files.exists(file) ? ApiServers.parse(Files.readAllBytes(file)) : List.of();
+    }
+}

@@ -1,0 +1,164 @@
+package io.trireme.node.agent;
+
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.trireme.node.cri.ContainerRuntime;
+import io.trireme.node.cri.CriException;
+import io.trireme.node.cri.GrpcContainerRuntime;
+import io.trireme.node.kubelet.pod.RuntimeLabels;
+import io.trireme.node.linux.Commands;
+import io.trireme.node.network.CniConfig;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The machine of an agent that is not running: its runtime, and what the agent leaves in place. */
+public final class NodeMachine {
+    /** The pod network's routing protocol number. */
+    private static final String PROTOCOL = "116";
+
+    private static final Pattern MOUNTINFO_ESCAPE = Pattern.compile("\\\\([0-7]{3})");
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(10);
+
+    private final AgentConfig config;
+    private final Commands commands = new Commands();
+
+    public NodeMachine(AgentConfig config) {
+        this.config = config;
+    }
+
+    private interface RuntimeTask {
+        void run(ContainerRuntime runtime) throws InterruptedException;
+    }
+
+    /**
+     * @throws IOException if the runtime does not serve the CRI
+     */
+    public void requireRuntime() throws IOException, InterruptedException {
+        withRuntime(ContainerRuntime::version);
+    }
+
+    /** Kills and removes all pods, and deletes their logs. */
+    public void removePods() throws IOException, InterruptedException {
+        withRuntime(
+                runtime -> {
+                    for (var sandbox : runtime.sandboxes(Map.of())) {
+                        if (sandbox.containsLabels(RuntimeLabels.POD_UID)) {
+                            runtime.stopSandbox(sandbox.getId());
+                            runtime.removeSandbox(sandbox.getId());
+                        }
+                    }
+                });
+        Path logs = config.kubelet().podLogsDirectory();
+        if (Files.isDirectory(logs)) {
+            try (var pods = Files.newDirectoryStream(logs, "*_*_*-*-*-*-*")) {
+                for (Path pod : pods) {
+                    run("rm", "-rf", "--one-file-system", "--", pod.toString());
+                }
+            }
+        }
+    }
+
+    private void withRuntime(RuntimeTask task) throws IOException, InterruptedException {
+        var loops =
+                new MultiThreadIoEventLoopGroup(
+                        1, new DefaultThreadFactory("cri", true), NioIoHandler.newFactory());
+        try (var runtime = GrpcContainerRuntime.open(config.kubelet().runtimeSocket(), loops)) {
+            task.run(runtime);
+        } catch (CriException e) {
+            throw new IOException(
+                    "the container runtime at "
+                            + config.kubelet().runtimeSocket()
+                            + " failed: "
+                            + e.getMessage(),
+                    e);
+        } finally {
+            var _ = loops.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Removes the agent's nftables tables, routes, devices, DNS address and CNI configuration. */
+    public void removeNetwork() throws IOException, InterruptedException {
+        Files.deleteIfExists(config.cniConfigDirectory().resolve(CniConfig.FILE_NAME));
+        for (String line : run("nft", "list", "tables").lines().toList()) {
+            if (line.matches("table \\w+ trireme-(network|proxy|dns)")) {
+                commands.run(List.of("nft", "-f", "-"), "delete " + line + "\n");
+            }
+        }
+        for (String family :
+                Files.exists(Path.of("/proc/net/if_inet6")) ? List.of("-4", "-6") : List.of("-4")) {
+            run("ip", family, "route", "flush", "table", "all", "proto", PROTOCOL);
+            run("ip", family, "rule", "flush", "protocol", PROTOCOL);
+        }
+        String links = run("ip", "-oneline", "link", "show");
+        for (String device : List.of("trireme0", "trireme-vxlan")) {
+            if (links.contains(": " + device + ":")) {
+                run("ip", "link", "delete", device);
+            }
+        }
+        Optional<String> dns = findDnsAddress();
+        if (config.runs(AgentConfig.Part.DNS) && dns.isPresent()) {
+            run("ip", "address", "flush", "dev", "lo", "to", dns.get());
+        }
+    }
+
+    private Optional<String> findDnsAddress() throws IOException {
+        if (config.dns().address().isPresent()) {
+            return Optional.of(config.dns().address().get().getHostAddress());
+        }
+        Path stored = config.dataDirectory().resolve("agent").resolve(ClusterDnsAddress.FILE);
+        return Files.exists(stored)
+                ? Optional.of(Files.readString(stored).strip())
+                : Optional.empty();
+    }
+
+    /** Unmounts the pods' volumes. Deleting the data directory before would delete their data. */
+    public void unmountVolumes() throws IOException, InterruptedException {
+        if (!Files.exists(config.dataDirectory())) {
+            return;
+        }
+        Path directory = config.dataDirectory().toRealPath();
+        // One unmount can propagate to others, so the table is read again each time.
+        for (var mounts = mountsBelow(directory);
+                !mounts.isEmpty();
+                mounts = mountsBelow(directory)) {
+            run("umount", "--no-canonicalize", "--", mounts.getLast().toString());
+        }
+    }
+
+    private static List<Path> mountsBelow(Path directory) throws IOException {
+        return mountsBelow(directory, Files.readAllLines(Path.of("/proc/self/mountinfo")));
+    }
+
+    static List<Path> mountsBelow(Path directory, List<String> mountinfo) {
+        return mountinfo.stream()
+                .map(line -> line.split(" ", -1)[4])
+                .map(
+                        text ->
+                                MOUNTINFO_ESCAPE
+                                        .matcher(text)
+                                        .replaceAll(
+                                                code ->
+                                                        Matcher.quoteReplacement(
+                                                                Character.toString(
+                                                                        Integer.parseInt(
+                                                                                code.group(1),
+                                                                                8)))))
+                .map(Path::of)
+                .filter(mount -> mount.startsWith(directory) && !mount.equals(directory))
+                .toList();
+    }
+
+    private String run(String... command) throws InterruptedException {
+        return commands.run(List.of(command), "", COMMAND_TIMEOUT);
+    }
+}
