@@ -25,6 +25,8 @@ import io.trireme.deploy.config.DefaultRoute;
 import io.trireme.deploy.config.EtcdDoor;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.JoinRoutes;
+import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.loopback.LoopbackTransport;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.RequestSigner;
@@ -91,6 +93,7 @@ public final class ControlPlane implements AutoCloseable {
             throws IOException {
         // First, since it may find the configuration wrong.
         var issuer = TokenSigning.of(config);
+        PeerMarker.requireData(config);
         var certificates = CertificateRotation.open(config, clock);
         var registryConfig = registryConfig(config, certificates).withTokens(issuer);
         var controllerConfig = controllerConfig(config, issuer, clock);
@@ -140,6 +143,9 @@ public final class ControlPlane implements AutoCloseable {
                         resources.reader(),
                         resources.authorizer(),
                         new StatusRoutes(config.name(), store, resources.reader(), ready, clock));
+        var system = new CompletableFuture<ApiClient>();
+        var joins =
+                new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);
         var api =
                 parts.add(
                         ApiServer.open(
@@ -155,11 +161,12 @@ public final class ControlPlane implements AutoCloseable {
                                         List.of(StoreReadiness.liveness(store)),
                                         ready,
                                         leadsLog,
-                                        new TreeMap<>(Map.of("trireme", ownRoutes)),
+                                        new TreeMap<>(Map.of("trireme", joins.before(ownRoutes))),
                                         metrics,
                                         sources,
                                         clock,
                                         random)));
+        system.complete(client(api, User.CONTROLLER_MANAGER_NAME));
         log.atInfo()
                 .addKeyValue("server", config.name())
                 .addKeyValue("api", config.apiBind())

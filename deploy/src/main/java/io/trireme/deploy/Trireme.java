@@ -7,6 +7,10 @@ import io.trireme.deploy.command.DownCommand;
 import io.trireme.deploy.command.ExplainCommand;
 import io.trireme.deploy.command.HollowNodesCommand;
 import io.trireme.deploy.command.ImageCommand;
+import io.trireme.deploy.command.InitCommand;
+import io.trireme.deploy.command.JoinCommand;
+import io.trireme.deploy.command.KubeconfigCommand;
+import io.trireme.deploy.command.LeaveCommand;
 import io.trireme.deploy.command.LogsCommand;
 import io.trireme.deploy.command.PkiCommand;
 import io.trireme.deploy.command.RelayCommand;
@@ -33,6 +37,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
         name = "trireme",
         description = "A highly available Kubernetes with its store built in.",
         subcommands = {
+            InitCommand.class,
+            JoinCommand.class,
+            LeaveCommand.class,
+            KubeconfigCommand.class,
             UpCommand.class,
             StatusCommand.class,
             ExplainCommand.class,

@@ -201,7 +201,7 @@ final class ThreeNodesIT {
 
     private void makeCertificates() throws IOException {
         String page = Files.readString(Path.of("../docs/install.md"));
-        var command = Pattern.compile("\\./trireme (pki (?:.*\\\\\n)+.*)").matcher(page);
+        var command = Pattern.compile("/trireme (pki (?:.*\\\\\n)+.*)").matcher(page);
         assertTrue(command.find());
         String text = command.group(1).replace("\\\n", " ");
         text = replaced(text, "--dir pki", "--dir " + folder.resolve("pki"));

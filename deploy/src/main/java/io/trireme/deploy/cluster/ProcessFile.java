@@ -13,16 +13,16 @@ import java.util.Optional;
  * A file that remembers a process: its pid and when it started, since a pid alone may by now belong
  * to somebody else.
  */
-final class ProcessFile {
+public final class ProcessFile {
     private static final Duration START_DIFFERENCE_MAX = Duration.ofSeconds(2);
 
     private final Path file;
 
-    ProcessFile(Path file) {
+    public ProcessFile(Path file) {
         this.file = file;
     }
 
-    void write(ProcessHandle process) throws IOException {
+    public void write(ProcessHandle process) throws IOException {
         String started = process.info().startInstant().map(Instant::toString).orElse("");
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
         Files.writeString(temporary, process.pid() + " " + started + "\n");
@@ -30,7 +30,7 @@ final class ProcessFile {
     }
 
     /** The process, if it still runs. */
-    Optional<ProcessHandle> find() throws IOException {
+    public Optional<ProcessHandle> find() throws IOException {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
@@ -63,7 +63,7 @@ final class ProcessFile {
         }
     }
 
-    void delete() throws IOException {
+    public void delete() throws IOException {
         Files.deleteIfExists(file);
     }
 

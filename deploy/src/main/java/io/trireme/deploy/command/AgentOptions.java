@@ -204,7 +204,7 @@ final class AgentOptions {
         };
     }
 
-    private static String hostName() throws IOException {
+    static String hostName() throws IOException {
         return Files.readString(Path.of("/proc/sys/kernel/hostname"))
                 .strip()
                 .toLowerCase(Locale.ROOT);

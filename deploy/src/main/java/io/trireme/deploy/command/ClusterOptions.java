@@ -1,10 +1,12 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.install.MachineFiles;
 
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -46,6 +48,13 @@ final class ClusterOptions {
                 Path.of(
                         System.getProperty(
                                 "trireme.launcher", home.resolve("trireme").toString())));
+    }
+
+    /** The configuration of this machine's server, unless a local cluster exists or was named. */
+    Optional<Path> installedServer() {
+        boolean local = folder != null || Files.exists(place().folder());
+        return Optional.of(MachineFiles.SYSTEM.serverConfig())
+                .filter(file -> !local && !Files.notExists(file));
     }
 
     private static Path absolute(Path path) {

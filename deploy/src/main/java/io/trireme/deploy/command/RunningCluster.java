@@ -30,7 +30,7 @@ final class RunningCluster {
             description =
                     "connect to the cluster of this server configuration; the"
                             + " operator's certificates are read from its pki-dir (default: the"
-                            + " local cluster)")
+                            + " local cluster if there is one, else /etc/trireme/server.yaml)")
     private Path configuration;
 
     /**
@@ -39,7 +39,9 @@ final class RunningCluster {
      * @throws io.trireme.deploy.config.ConfigException if the configuration is wrong
      */
     Optional<ServerConfig> server() {
-        return Optional.ofNullable(configuration).map(file -> ServerConfig.load(file, List.of()));
+        return Optional.ofNullable(configuration)
+                .or(options::installedServer)
+                .map(file -> ServerConfig.load(file, List.of()));
     }
 
     /**

@@ -6,127 +6,227 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.cluster.ClusterLayout;
-import io.trireme.deploy.cluster.JoinTokens;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.DefaultRoute;
 import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.ClusterTokens;
+import io.trireme.deploy.join.JoinClient;
+import io.trireme.deploy.join.JoinObjects;
+import io.trireme.deploy.join.JoinToken;
+import io.trireme.deploy.join.KubeconfigText;
 import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.pki.ClusterPki.ClientFiles;
-import io.trireme.node.agent.BootstrapToken;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.net.URI;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The commands for bootstrap tokens. */
+/** The commands for join tokens. */
 @Command(
         name = "token",
-        description = "Creates bootstrap tokens, with which nodes join.",
-        subcommands = TokenCommand.Create.class,
+        description = "Creates, lists and revokes the tokens with which machines join.",
+        subcommands = {
+            TokenCommand.Create.class,
+            TokenCommand.ListAll.class,
+            TokenCommand.Revoke.class
+        },
         mixinStandardHelpOptions = true)
 public final class TokenCommand {
-    /** Creates a token and prints the agent's command line. */
+    /** The options and the connection that the subcommands have in common. */
+    static final class Connection {
+        @Spec(Spec.Target.MIXEE)
+        private CommandSpec spec;
+
+        @Mixin private RunningCluster cluster;
+        @Mixin private ReportFormat format;
+
+        @Mixin private TimeoutOption timeoutOption;
+
+        interface Call<T> {
+            T run(ApiClient admin, AdminEndpoint endpoint) throws IOException, InterruptedException;
+        }
+
+        <T> T call(String goal, Call<T> call) throws IOException, InterruptedException {
+            var endpoint = AdminEndpoint.of(cluster);
+            var admin =
+                    ClusterPki.admin(endpoint.pkiDir())
+                            .require("copy the operator's admin.* there");
+            var timeout = timeoutOption.orElse(Duration.ofSeconds(30));
+            var config =
+                    HttpTransportConfig.of(
+                            endpoint.dialled().stream().map(JoinClient::url).toList(),
+                            TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key()));
+            try (var transport = new HttpTransport(config.withLimits(timeout, timeout, timeout))) {
+                return call.run(new ApiClient(transport), endpoint);
+            } catch (ApiUnreachableException | ApiClientException e) {
+                throw new IOException("cannot " + goal + ": " + e.getMessage(), e);
+            }
+        }
+
+        int print(Object report, String text) {
+            if (format.isJson()) {
+                format.print(spec.commandLine().getOut(), report);
+            } else {
+                spec.commandLine().getOut().println(text.stripTrailing());
+            }
+            return 0;
+        }
+    }
+
+    /** Creates a token and prints the way to use it. */
     @Command(
             name = "create",
             description = {
-                "Creates a token and prints the `trireme agent` command that joins a node with it.",
-                "To revoke it: kubectl -n kube-system delete secret bootstrap-token-ID"
+                "Creates a token and prints the command that joins a machine with it: by default `trireme agent`, which runs a node in the foreground."
             },
             mixinStandardHelpOptions = true)
     static final class Create implements Callable<Integer> {
         @Spec private CommandSpec spec;
-        @Mixin private RunningCluster cluster;
+        @Mixin private Connection connection;
+
+        @Option(
+                names = "--server",
+                description =
+                        "print `trireme join` for a server; this token gives control of the cluster")
+        private boolean server;
+
+        @Option(names = "--worker", description = "print `trireme join` for a worker")
+        private boolean worker;
+
+        @Option(
+                names = "--kubelet",
+                description = "print a bootstrap kubeconfig for a stock kubelet")
+        private boolean kubelet;
 
         @Option(
                 names = "--ttl",
                 paramLabel = "DURATION",
                 description =
-                        "the token's lifetime, such as 90s, 30m or 24h; 0 for no expiry (default:"
-                                + " ${DEFAULT-VALUE})")
+                        "the token's lifetime, such as 90s, 30m or 24h; 0 for no expiry (default: ${DEFAULT-VALUE})")
         private String ttl = "24h";
+
+        /**
+         * @param usage the command line or the kubeconfig
+         */
+        private record Report(
+                String id, String token, String bootstrapToken, String caHash, String usage) {}
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            Optional<Instant> expiration = lifetime().map(InstantSource.system().instant()::plus);
-            ClientFiles admin;
-            List<HostPort> dialled;
-            List<HostPort> advertised;
-            Optional<ServerConfig> server = cluster.server();
-            if (server.isPresent()) {
-                admin =
-                        ClusterPki.admin(server.get().pkiDir())
-                                .require("copy the operator's admin.* there");
-                dialled = List.of(server.get().apiBind().reachedHere());
-                advertised = List.of(advertised(server.get()));
-            } else {
-                LocalCluster local = cluster.local();
-                admin = local.admin();
-                dialled = local.layout().servers().stream().map(ClusterLayout.Member::api).toList();
-                advertised = dialled;
+            if (Stream.of(server, worker, kubelet).filter(chosen -> chosen).count() > 1) {
+                throw new ParameterException(
+                        spec.commandLine(), "pass only one of --server, --worker and --kubelet");
             }
-            BootstrapToken token = create(dialled, admin, expiration);
+            Optional<Instant> expiration =
+                    Lifetime.parse(spec, ttl).map(InstantSource.system().instant()::plus);
+            Report report =
+                    connection.call(
+                            "create a token",
+                            (admin, endpoint) -> {
+                                JoinObjects.ensure(
+                                        admin, endpoint.advertised().getFirst(), endpoint.ca());
+                                JoinToken token =
+                                        new ClusterTokens(admin, endpoint.pkiDir())
+                                                .create(server, expiration);
+                                return new Report(
+                                        token.bootstrap().id(),
+                                        token.text(),
+                                        token.bootstrap().text(),
+                                        token.caHash().toString(),
+                                        usage(token, endpoint));
+                            });
+            return connection.print(report, report.usage());
+        }
+
+        private String usage(JoinToken token, AdminEndpoint endpoint) throws IOException {
+            HostPort first = endpoint.advertised().getFirst();
+            if (server || worker) {
+                return token.command(first);
+            }
+            if (kubelet) {
+                return new KubeconfigText("https://" + first, Files.readAllBytes(endpoint.ca()))
+                        .withToken("kubelet-bootstrap", token.bootstrap().text());
+            }
             String urls =
-                    advertised.stream()
+                    endpoint.advertised().stream()
                             .map(api -> "https://" + api)
                             .collect(Collectors.joining(","));
-            spec.commandLine()
-                    .getOut()
-                    .println(
-                            "trireme agent --server %s --token %s --ca-hash %s --data-dir /var/lib/trireme-agent"
-                                    .formatted(
-                                            urls.contains("[") ? "'" + urls + "'" : urls,
-                                            token.text(),
-                                            JoinTokens.caHash(admin.ca())));
-            return 0;
+            return "trireme agent --server %s --token %s --ca-hash %s --data-dir /var/lib/trireme-agent"
+                    .formatted(ShellText.quoted(urls), token.bootstrap().text(), token.caHash());
         }
+    }
 
-        private Optional<Duration> lifetime() {
-            if (!ttl.matches("0|[1-9][0-9]{0,5}[smh]")) {
+    /** Lists the tokens. */
+    @Command(
+            name = "list",
+            description = "Lists the tokens, without their secrets.",
+            mixinStandardHelpOptions = true)
+    static final class ListAll implements Callable<Integer> {
+        private static final String ROW = "%-6s  %-7s  %s%n";
+
+        @Mixin private Connection connection;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            var tokens =
+                    connection.call(
+                            "list the tokens",
+                            (admin, endpoint) ->
+                                    new ClusterTokens(admin, endpoint.pkiDir()).list());
+            var table = new StringBuilder(ROW.formatted("ID", "JOINS", "EXPIRES"));
+            tokens.forEach(
+                    token ->
+                            table.append(
+                                    ROW.formatted(
+                                            token.id(),
+                                            token.joins(),
+                                            token.expires().isEmpty()
+                                                    ? "never"
+                                                    : token.expires())));
+            return connection.print(Map.of("tokens", tokens), table.toString());
+        }
+    }
+
+    /** Revokes a token. */
+    @Command(
+            name = "revoke",
+            description = "Revokes a token. Machines that have joined with it stay.",
+            mixinStandardHelpOptions = true)
+    static final class Revoke implements Callable<Integer> {
+        @Spec private CommandSpec spec;
+        @Mixin private Connection connection;
+
+        @Parameters(
+                paramLabel = "ID",
+                description = "the token's first six characters, or all of it")
+        private String token;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            String id = token.strip().split("\\.", 2)[0];
+            if (!id.matches("[a-z0-9]{6}")) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        "--ttl is \"" + ttl + "\", but must be like 90s, 30m or 24h, or 0");
+                        "a token's ID is six lowercase letters or digits; see: trireme token list");
             }
-            return ttl.equals("0") ? Optional.empty() : Optional.of(Duration.parse("PT" + ttl));
-        }
-
-        private static HostPort advertised(ServerConfig server) {
-            HostPort api = server.apiAdvertise();
-            if (!api.isEverywhere()) {
-                return api;
+            if (!connection.call(
+                    "revoke the token",
+                    (admin, endpoint) -> new ClusterTokens(admin, endpoint.pkiDir()).revoke(id))) {
+                throw new IOException("there is no token " + id + "; see: trireme token list");
             }
-            return DefaultRoute.address(server.serviceFamily())
-                    .map(
-                            address ->
-                                    new HostPort(
-                                            address.getHostAddress().split("%", 2)[0], api.port()))
-                    .orElse(api.reachedHere());
-        }
-
-        private static BootstrapToken create(
-                List<HostPort> servers, ClientFiles admin, Optional<Instant> expiration)
-                throws IOException, InterruptedException {
-            var urls = servers.stream().map(api -> URI.create("https://" + api)).toList();
-            var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
-            try (var transport = new HttpTransport(HttpTransportConfig.of(urls, tls))) {
-                return JoinTokens.create(new ApiClient(transport), expiration);
-            } catch (ApiUnreachableException | ApiClientException e) {
-                throw new IOException("cannot create a token: " + e.getMessage(), e);
-            }
+            return connection.print(Map.of("revoked", id), "Token " + id + " is revoked.");
         }
     }
 }

@@ -64,6 +64,18 @@ public final class ContainerdCluster {
         ClusterNetwork network = startNetwork();
         startUplink(network);
         startControlPlane(network);
+        bootNodes(network, archives);
+    }
+
+    /** Boots the nodes as empty machines that run only containerd, to test installations on. */
+    public void startMachinesOnly() throws IOException, InterruptedException {
+        Prerequisites.require(false);
+        cgroups.create();
+        bootNodes(startNetwork(), images.all());
+    }
+
+    private void bootNodes(ClusterNetwork network, List<Path> archives)
+            throws IOException, InterruptedException {
         for (LocalNode node : nodes()) {
             node.boot();
             network.connect(node.name(), node.namespaces());

@@ -1,0 +1,98 @@
+package io.trireme.deploy.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.api.names.IpAddress;
+import io.trireme.api.names.Names;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.install.Join;
+import io.trireme.deploy.install.MachineSpec;
+import io.trireme.deploy.join.JoinToken;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+
+/** Joins this machine to a cluster. */
+@Command(
+        name = "join",
+        description = {
+            "Joins this machine to a cluster as a server and node, or as a worker.",
+            "Needs root and containerd. It can be run again, and leaves nothing behind if it fails."
+        },
+        sortOptions = false,
+        abbreviateSynopsis = true,
+        mixinStandardHelpOptions = true)
+public final class JoinCommand implements Callable<Integer> {
+    @Parameters(
+            paramLabel = "ADDRESS",
+            description = "a server of the cluster, HOST[:PORT]; the default port is 6443")
+    private String address;
+
+    @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            description =
+                    "from `trireme init` or `trireme token create`; other users can see it in the process list")
+    private String token;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "a file with the token, in place of --token")
+    private Path tokenFile;
+
+    @Option(names = "--agent-only", description = "join as a worker: a node that is not a server")
+    private boolean agentOnly;
+
+    @Mixin private MachineOptions options;
+    @Mixin private MachineRun run;
+
+    private record Report(String name, String address, boolean server, boolean node) {}
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        HostPort server = parseAddress(address);
+        if ((token == null) == (tokenFile == null)) {
+            throw new ConfigException("pass either --token or --token-file");
+        }
+        var parsed =
+                JoinToken.parse(
+                        token == null ? new String(Files.readAllBytes(tokenFile), UTF_8) : token);
+        return run.run(
+                machine -> {
+                    MachineSpec own = options.spec(!agentOnly);
+                    new Join(machine, own, server, parsed).run();
+                    return new Report(own.name(), own.address(), own.server(), own.agent());
+                });
+    }
+
+    static HostPort parseAddress(String text) {
+        String bare = text.strip().replaceFirst("^https://", "").replaceFirst("/$", "");
+        return HostPort.parse(bare)
+                .or(() -> HostPort.parse(bare + ":6443"))
+                .or(() -> IpAddress.findStrict(bare).map(ip -> new HostPort(ip.canonical(), 6443)))
+                .filter(
+                        server ->
+                                server.port() > 0
+                                        && (IpAddress.findStrict(server.host()).isPresent()
+                                                || Names.dns1123Subdomain(
+                                                                server.host()
+                                                                        .toLowerCase(Locale.ROOT))
+                                                        .isEmpty()))
+                .orElseThrow(
+                        () ->
+                                new ConfigException(
+                                        "\""
+                                                + text
+                                                + "\" is not a server's address, such as 192.0.2.11:6443"));
+    }
+}

@@ -1,0 +1,108 @@
+package io.trireme.deploy.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.join.KubeconfigText;
+import io.trireme.deploy.pki.CertificateAuthority.Subject;
+import io.trireme.deploy.pki.UserCertificate;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** Prints a kubeconfig. */
+@Command(
+        name = "kubeconfig",
+        description = {
+            "Prints a kubeconfig with a client certificate, by default the administrator's.",
+            "A certificate cannot be revoked: give people their own user, grant its rights with RBAC, and keep --ttl short."
+        },
+        sortOptions = false,
+        mixinStandardHelpOptions = true)
+public final class KubeconfigCommand implements Callable<Integer> {
+    private static final Duration LIFETIME_DEFAULT = Duration.ofDays(365);
+
+    /** The certificate ends with the CA's in any case. */
+    private static final Duration UNLIMITED = Duration.ofDays(36_500);
+
+    @Spec private CommandSpec spec;
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            description = "issue a certificate for this user")
+    private String user;
+
+    @Option(
+            names = "--group",
+            paramLabel = "GROUP",
+            description = "a group of that user; can be repeated")
+    private List<String> groups = List.of();
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "DURATION",
+            description =
+                    "the certificate's lifetime, such as 8h; 0 for that of the CA (default: a year)")
+    private String ttl;
+
+    @Option(
+            names = "--server",
+            paramLabel = "ADDRESS",
+            description =
+                    "the address in the kubeconfig, such as a load balancer's (default: this server's)")
+    private String server;
+
+    @Mixin private RunningCluster cluster;
+
+    @Override
+    public Integer call() throws IOException {
+        if (user == null
+                ? !groups.isEmpty()
+                : user.isBlank() || groups.stream().anyMatch(String::isBlank)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--group needs --user, and neither may be empty");
+        }
+        Duration lifetime =
+                ttl == null ? LIFETIME_DEFAULT : Lifetime.parse(spec, ttl).orElse(UNLIMITED);
+        var endpoint = AdminEndpoint.of(cluster);
+        var subject =
+                user == null
+                        ? Subject.client("kubernetes-admin", "system:masters")
+                        : Subject.client(user, groups.toArray(String[]::new));
+        var issued =
+                UserCertificate.issue(
+                        endpoint.pkiDir(), subject, InstantSource.system().instant(), lifetime);
+        var kubeconfig =
+                new KubeconfigText(
+                        "https://" + address(endpoint), Files.readAllBytes(endpoint.ca()));
+        var out = spec.commandLine().getOut();
+        out.print(
+                kubeconfig.withCertificate(
+                        subject.commonName(),
+                        issued.certificate().getBytes(UTF_8),
+                        issued.key().getBytes(UTF_8)));
+        out.flush();
+        return 0;
+    }
+
+    private HostPort address(AdminEndpoint endpoint) throws IOException {
+        if (server != null) {
+            return JoinCommand.parseAddress(server);
+        }
+        return cluster.server().isPresent()
+                ? endpoint.advertised().getFirst()
+                : cluster.local().layout().balancer();
+    }
+}

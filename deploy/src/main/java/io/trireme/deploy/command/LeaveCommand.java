@@ -1,0 +1,51 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.install.Leave;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** Takes this machine out of its cluster. */
+@Command(
+        name = "leave",
+        description = {
+            "Takes this machine out of its cluster, and undoes `init` or `join`.",
+            "Drains and deletes its node, removes its member if the others keep a quorum, stops the services, and deletes pods, network rules, keys and data. Backups stay."
+        },
+        sortOptions = false,
+        mixinStandardHelpOptions = true)
+public final class LeaveCommand implements Callable<Integer> {
+    @Option(names = "--dry-run", description = "print what would be done, and exit")
+    private boolean dryRun;
+
+    @Option(
+            names = "--delete-cluster",
+            description =
+                    "required on the last server, which has the only copy of the cluster's data")
+    private boolean deleteCluster;
+
+    @Option(
+            names = "--force",
+            description =
+                    "clean this machine without contacting the cluster, which keeps its node and member")
+    private boolean force;
+
+    @Mixin private MachineRun run;
+
+    private record Report(boolean dryRun, List<String> steps) {}
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        return run.run(
+                machine ->
+                        new Report(
+                                dryRun,
+                                new Leave(machine, new Leave.Options(dryRun, force, deleteCluster))
+                                        .run()));
+    }
+}

@@ -1,0 +1,71 @@
+package io.trireme.deploy.command;
+
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.install.Machine;
+import io.trireme.node.agent.AgentConfig;
+import io.trireme.node.agent.AgentConfigException;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+
+/** The options and the frame that {@code init}, {@code join} and {@code leave} have in common. */
+final class MachineRun {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Mixin private ReportFormat format;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = TimeoutOption.Converter.class,
+            description = "how long to wait for the services and the cluster in all (default: 5m)")
+    private Duration timeout = Duration.ofMinutes(5);
+
+    interface Task {
+        /** Returns the report for {@code -o json}. */
+        Object run(Machine machine) throws IOException, InterruptedException;
+    }
+
+    int run(Task task) throws IOException, InterruptedException {
+        try (var machine =
+                Machine.open(MachineRun::parseAgent, this::say, timeout, InstantSource.system())) {
+            Object report = task.run(machine);
+            if (format.isJson()) {
+                format.print(spec.commandLine().getOut(), report);
+            }
+            return 0;
+        } catch (AgentConfigException e) {
+            throw new ConfigException(e.getMessage(), e);
+        } catch (ApiClientException | ApiUnreachableException e) {
+            throw new IOException("a request to the cluster failed: " + e.getMessage(), e);
+        }
+    }
+
+    /** With {@code -o json}, the standard output is kept for the report. */
+    void say(String line) {
+        var out = format.isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
+        out.println(line);
+        out.flush();
+    }
+
+    static AgentConfig parseAgent(List<String> arguments) {
+        try {
+            return CommandLine.populateCommand(new AgentOptions(), arguments.toArray(String[]::new))
+                    .config();
+        } catch (ParameterException | IOException e) {
+            throw new ConfigException("the agent's options are wrong: " + e.getMessage(), e);
+        }
+    }
+}

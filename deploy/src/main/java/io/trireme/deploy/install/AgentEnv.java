@@ -1,0 +1,82 @@
+package io.trireme.deploy.install;
+
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.node.agent.CaHash;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The file {@code agent.env}, which the agent's unit reads.
+ *
+ * @param options the agent's other arguments
+ */
+record AgentEnv(String servers, String caHash, List<String> options) {
+    /** The flags that {@code init} and {@code join} set themselves. */
+    private static final Pattern RESERVED =
+            Pattern.compile("--(server|ca-hash|token|token-file|data-dir|node-name|node-ip)(=.*)?");
+
+    static AgentEnv of(HostPort server, CaHash caHash, MachineSpec machine) {
+        for (String argument : machine.agentArguments()) {
+            // systemd splits the options at spaces, and interprets quotes and backslashes.
+            if (!argument.matches("[\\w@+=:,./-]+")) {
+                throw new ConfigException(
+                        "--agent-arg \""
+                                + argument
+                                + "\" must be one word without quotes, such as --agent-arg=--max-pods=50");
+            }
+            if (RESERVED.matcher(argument).matches()) {
+                throw new ConfigException(
+                        "--agent-arg cannot set "
+                                + argument.split("=", 2)[0]
+                                + "; it is set for you, or by --name or --address");
+            }
+        }
+        var own = Stream.of("--node-name=" + machine.name(), "--node-ip=" + machine.address());
+        return new AgentEnv(
+                "https://" + server,
+                caHash.toString(),
+                Stream.concat(own, machine.agentArguments().stream()).toList());
+    }
+
+    static AgentEnv read(MachineFiles files) throws IOException {
+        var values = new TreeMap<String, String>();
+        for (String line :
+                Files.readString(files.agentEnv()).replace("\uFEFF", "").lines().toList()) {
+            String[] parts = line.split("=", 2);
+            if (parts.length == 2) {
+                values.put(parts[0].strip(), parts[1].strip().replaceAll("^([\"'])(.*)\\1$", "$2"));
+            }
+        }
+        if (!values.containsKey("SERVERS") || !values.containsKey("CA_HASH")) {
+            throw new ConfigException(files.agentEnv() + " must set SERVERS and CA_HASH");
+        }
+        return new AgentEnv(
+                values.get("SERVERS"),
+                values.get("CA_HASH"),
+                Stream.of(values.getOrDefault("OPTIONS", "").split("\\s+"))
+                        .filter(word -> !word.isEmpty())
+                        .toList());
+    }
+
+    String text() {
+        return "SERVERS=%s\nCA_HASH=%s\nOPTIONS=%s\n"
+                .formatted(servers, caHash, String.join(" ", options));
+    }
+
+    /** The arguments of {@code trireme agent}, as in the unit. */
+    List<String> arguments(MachineFiles files) {
+        var fixed =
+                Stream.of(
+                        "--server=" + servers,
+                        "--ca-hash=" + caHash,
+                        "--token-file=" + files.agentToken(),
+                        "--data-dir=" + files.agentData());
+        return Stream.concat(fixed, options.stream()).toList();
+    }
+}

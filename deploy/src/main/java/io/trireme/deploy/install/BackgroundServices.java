@@ -1,0 +1,110 @@
+package io.trireme.deploy.install;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.deploy.cluster.ProcessFile;
+import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.node.task.Deadline;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Services as background processes of root, for machines without systemd. Nothing restarts them.
+ */
+final class BackgroundServices implements Services {
+    /** The process waits for a line, so it cannot outlive a command that wrote no pid file. */
+    private static final List<String> DETACHED =
+            List.of("setsid", "sh", "-c", "read -r _ && exec \"$@\" </dev/null", "sh");
+
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final int TAIL_LINES = 6;
+
+    private final MachineFiles files;
+    private final Path launcher;
+
+    BackgroundServices(MachineFiles files, Path launcher) {
+        this.files = files;
+        this.launcher = launcher;
+    }
+
+    @Override
+    public void start(Service service) throws IOException {
+        if (isRunning(service)) {
+            return;
+        }
+        var command = new ArrayList<>(DETACHED);
+        command.addAll(List.of(launcher.toString(), service.command()));
+        command.addAll(
+                service == Service.SERVER
+                        ? List.of("--config", files.serverConfig().toString())
+                        : AgentEnv.read(files).arguments(files));
+        PrivateFolder.make(files.logs());
+        var builder =
+                new ProcessBuilder(command)
+                        .directory(files.root().toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(log(service, "out").toFile());
+        builder.environment().put("TRIREME_NO_BUILD", "1");
+        builder.environment().put("TRIREME_LOG_FILE", log(service, "log").toString());
+        Process process = builder.start();
+        try (var gate = process.getOutputStream()) {
+            pidFile(service).write(process.toHandle());
+            gate.write('\n');
+        }
+    }
+
+    @Override
+    public boolean isRunning(Service service) throws IOException {
+        return pidFile(service).find().isPresent();
+    }
+
+    @Override
+    public void remove(Service service) throws IOException, InterruptedException {
+        pidFile(service).find().ifPresent(ProcessHandle::destroy);
+        var graceful = Deadline.in(STOP_TIMEOUT);
+        var forced = Deadline.in(STOP_TIMEOUT.multipliedBy(2));
+        while (isRunning(service)) {
+            if (forced.passed()) {
+                throw new IOException("the " + service.command() + " does not exit after SIGKILL");
+            }
+            if (graceful.passed()) {
+                pidFile(service).find().ifPresent(ProcessHandle::destroyForcibly);
+            }
+            Thread.sleep(POLL);
+        }
+        pidFile(service).delete();
+    }
+
+    @Override
+    public String logTail(Service service) throws IOException {
+        var tail = new ArrayList<String>();
+        for (Path file : List.of(log(service, "log"), log(service, "out"))) {
+            if (Files.exists(file)) {
+                var lines = new String(Files.readAllBytes(file), UTF_8).lines().toList();
+                tail.addAll(lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
+            }
+        }
+        return String.join("\n", tail);
+    }
+
+    @Override
+    public String describe() {
+        return "This machine has no systemd, so Trireme runs in the background and logs to "
+                + files.logs()
+                + ". After a reboot, run this command again.";
+    }
+
+    private Path log(Service service, String extension) {
+        return files.logs().resolve(service.command() + "." + extension);
+    }
+
+    private ProcessFile pidFile(Service service) {
+        return new ProcessFile(files.root().resolve("run/trireme-" + service.command() + ".pid"));
+    }
+}

@@ -1,0 +1,113 @@
+package io.trireme.deploy.install;
+
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.ClusterTokens;
+import io.trireme.deploy.join.JoinObjects;
+import io.trireme.deploy.join.JoinToken;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.node.agent.CaHash;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** {@code trireme init}: a new cluster on this machine. */
+public final class Init {
+    private final Machine machine;
+    private final MachineSpec spec;
+
+    public Init(Machine machine, MachineSpec spec) {
+        this.machine = machine;
+        this.spec = spec;
+    }
+
+    /** The command lines that join other machines. */
+    public record JoinCommands(String server, String worker) {}
+
+    /**
+     * @param tokenLifetime empty for tokens that never expire
+     */
+    public JoinCommands run(Optional<Duration> tokenLifetime)
+            throws IOException, InterruptedException {
+        var record = new InstallRecord("init", spec.options(), "");
+        boolean _ = record.isNew(machine.files());
+        var settings =
+                ServerSettings.first(
+                        machine.files(),
+                        spec,
+                        MachineAddress.subnet(spec.ip()),
+                        UUID.randomUUID().toString());
+        ServerConfig planned = machine.findServer().orElse(settings.validate());
+        // The CA does not exist yet, and the checks do not depend on its hash.
+        machine.check(Optional.of(planned), agent(planned, new CaHash("0".repeat(64))))
+                .requirePassed();
+        return machine.install(record, () -> install(settings, tokenLifetime), () -> {});
+    }
+
+    private JoinCommands install(ServerSettings settings, Optional<Duration> tokenLifetime)
+            throws IOException, InterruptedException {
+        if (machine.findServer().isEmpty()) {
+            createSecrets();
+            machine.configureServer(spec, settings, List.of());
+        }
+        ServerConfig server = machine.findServer().orElseThrow();
+        machine.start(Service.SERVER);
+        Waiter waiter = machine.waiter();
+        try (var admin = Machine.adminOf(server)) {
+            machine.awaitServer(server, admin);
+            waiter.until(
+                    "the join roles",
+                    () ->
+                            JoinObjects.ensure(
+                                    admin.api(), server.apiAdvertise(), server.clientCa()));
+            var tokens = new ClusterTokens(admin.api(), server.pkiDir());
+            Optional<Instant> expiration = tokenLifetime.map(machine.now()::plus);
+            if (spec.agent()) {
+                JoinToken own =
+                        waiter.get(
+                                "a token",
+                                () ->
+                                        tokens.create(
+                                                false,
+                                                Optional.of(
+                                                        machine.now().plus(Duration.ofHours(1)))));
+                machine.startNode(agent(server, own.caHash()).orElseThrow(), own.bootstrap());
+                waiter.until("a token's deletion", () -> tokens.revoke(own.bootstrap().id()));
+            }
+            return new JoinCommands(
+                    waiter.get("a token", () -> tokens.create(true, expiration))
+                            .command(server.apiAdvertise()),
+                    waiter.get("a token", () -> tokens.create(false, expiration))
+                            .command(server.apiAdvertise()));
+        }
+    }
+
+    /** A killed run may have left half a CA. Nothing has used it if there is no data. */
+    private void createSecrets() throws IOException {
+        MachineFiles files = machine.files();
+        if (MachineFiles.hasContent(files.store())) {
+            throw new ConfigException(
+                    files.serverConfig()
+                            + " is missing, but "
+                            + files.store()
+                            + " has data; restore the file");
+        }
+        MachineFiles.delete(files.pki());
+        ClusterPki.openOrCreate(files.pki(), machine.now()).issueServer(spec.name(), List.of());
+    }
+
+    private Optional<AgentEnv> agent(ServerConfig server, CaHash caHash) {
+        return spec.agent()
+                ? Optional.of(
+                        AgentEnv.of(
+                                new HostPort(spec.address(), server.apiBind().port()),
+                                caHash,
+                                spec))
+                : Optional.empty();
+    }
+}

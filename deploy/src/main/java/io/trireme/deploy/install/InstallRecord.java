@@ -1,0 +1,64 @@
+package io.trireme.deploy.install;
+
+import io.trireme.deploy.config.ConfigException;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * The command that set a machine up. It is the first file to be written and the last to be deleted,
+ * so Trireme's state on a machine without it is somebody's manual installation.
+ *
+ * @param command {@code init} or {@code join}
+ * @param options from {@link MachineSpec#options}
+ * @param caHash of the joined cluster; empty for {@code init}
+ */
+record InstallRecord(String command, String options, String caHash) {
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    /**
+     * Whether this is the first run on the machine.
+     *
+     * @throws ConfigException if the machine holds another installation
+     */
+    boolean isNew(MachineFiles files) throws IOException {
+        if (!Files.exists(files.installRecord())) {
+            for (Path path : files.state()) {
+                if (MachineFiles.hasContent(path)) {
+                    throw new ConfigException(
+                            path
+                                    + " exists, but neither `trireme init` nor `trireme join` created it; move it away first");
+                }
+            }
+            return true;
+        }
+        InstallRecord found = read(files.installRecord());
+        if (command.equals(found.command) && !caHash.equals(found.caHash)) {
+            throw new ConfigException(
+                    "this machine belongs to another cluster; run `trireme leave` first");
+        }
+        if (!equals(found)) {
+            throw new ConfigException(
+                    "this machine was set up by `trireme %s %s`; repeat that command, change the files in %s, or run `trireme leave` first"
+                            .formatted(found.command, found.options, files.etc()));
+        }
+        return false;
+    }
+
+    private static InstallRecord read(Path file) throws IOException {
+        try {
+            return JSON.readValue(Files.readAllBytes(file), InstallRecord.class);
+        } catch (JacksonException e) {
+            throw new ConfigException(file + " is damaged: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    void write(MachineFiles files) throws IOException {
+        Files.createDirectories(files.etc());
+        MachineFiles.write(files.installRecord(), JSON.writeValueAsString(this) + "\n");
+    }
+}

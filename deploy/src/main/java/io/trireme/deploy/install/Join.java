@@ -1,0 +1,214 @@
+package io.trireme.deploy.install;
+
+import io.trireme.client.ApiClientException;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.JoinApi;
+import io.trireme.deploy.join.JoinApi.ServerSetup;
+import io.trireme.deploy.join.JoinClient;
+import io.trireme.deploy.join.JoinToken;
+import io.trireme.deploy.pki.SharedSecrets;
+import io.trireme.node.agent.AgentAccess;
+import io.trireme.node.agent.AgentConfigException;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import javax.net.ssl.SSLContext;
+
+/** {@code trireme join}: this machine becomes a server, a node or both in an existing cluster. */
+public final class Join {
+    private static final Duration UNDO_TIMEOUT = Duration.ofSeconds(60);
+
+    private final Machine machine;
+    private final MachineSpec spec;
+    private final HostPort through;
+    private final JoinToken token;
+
+    /** Whether the cluster may have this machine as a member because of this run. */
+    private boolean askedToAdd;
+
+    /**
+     * @param through a server of the cluster, or a load balancer
+     */
+    public Join(Machine machine, MachineSpec spec, HostPort through, JoinToken token) {
+        this.machine = machine;
+        this.spec = spec;
+        this.through = through;
+        this.token = token;
+    }
+
+    public void run() throws IOException, InterruptedException {
+        if (spec.server() && token.serverProof().isEmpty()) {
+            throw new ConfigException(
+                    "this is a worker's token, which cannot join a server; add --agent-only, or get another with `trireme token create --server`");
+        }
+        var record = new InstallRecord("join", spec.options(), token.caHash().toString());
+        boolean resuming = !record.isNew(machine.files());
+        Optional<ServerSetup> setup =
+                resuming && isConfigured() ? Optional.empty() : prepare(resuming);
+        boolean _ =
+                machine.install(
+                        record,
+                        () -> {
+                            if (spec.server()) {
+                                joinServer(setup);
+                            }
+                            if (spec.agent()) {
+                                machine.startNode(
+                                        agent(machine.findServer()).orElseThrow(),
+                                        token.bootstrap());
+                            }
+                            return true;
+                        },
+                        this::undo);
+    }
+
+    /** Such a machine needs no valid token to start again. */
+    private boolean isConfigured() {
+        return Files.exists(
+                spec.server() ? machine.files().serverConfig() : machine.files().agentEnv());
+    }
+
+    /** Checks the cluster, the token and the machine. Returns what a server needs. */
+    private Optional<ServerSetup> prepare(boolean resuming)
+            throws IOException, InterruptedException {
+        try (var cluster = new JoinClient(List.of(JoinClient.url(through)), pinnedTls())) {
+            var request =
+                    new JoinApi.Machine(
+                            spec.name(),
+                            spec.address(),
+                            resuming,
+                            spec.server() ? token.serverProof().orElseThrow() : "");
+            Instant sent = machine.now();
+            var checked = machine.waiter().get("the cluster", () -> cluster.check(token, request));
+            Instant received = machine.now();
+            Optional<ServerSetup> setup = Optional.empty();
+            Optional<ServerConfig> server = Optional.empty();
+            if (spec.server()) {
+                setup =
+                        Optional.of(
+                                machine.waiter()
+                                        .get("the cluster", () -> cluster.setup(token, request)));
+                server =
+                        Optional.of(
+                                ServerSettings.joining(machine.files(), spec, setup.orElseThrow())
+                                        .validate());
+            }
+            Preflight checks = machine.check(server, agent(server));
+            checks.checkSkew(sent, Instant.ofEpochMilli(checked.timeMillis()), received);
+            if (spec.agent() && !checked.allowedDestination()) {
+                checks.warn(
+                        spec.address()
+                                + " is outside the servers' allowed-destinations, so logs and exec will fail on this node; add its network to that key on every server");
+            }
+            checks.requirePassed();
+            return setup;
+        } catch (ApiClientException e) {
+            throw new ConfigException(
+                    e.code() == 401
+                            ? "token "
+                                    + token.bootstrap().id()
+                                    + " has expired, was revoked or is mistyped; get another with `trireme token create --"
+                                    + (spec.server() ? "server`" : "worker`")
+                            : e.getMessage(),
+                    e);
+        }
+    }
+
+    private SSLContext pinnedTls() throws IOException {
+        try {
+            return AgentAccess.pinnedTls(JoinClient.url(through), token.caHash());
+        } catch (AgentConfigException e) {
+            throw new ConfigException(e.getMessage(), e);
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot connect to "
+                            + e.getMessage()
+                            + "; check the address, the firewall and this machine's clock",
+                    e);
+        }
+    }
+
+    private void joinServer(Optional<ServerSetup> setup) throws IOException, InterruptedException {
+        MachineFiles files = machine.files();
+        if (setup.isPresent()) {
+            new SharedSecrets(setup.get().secrets()).write(files.pki());
+            machine.configureServer(
+                    spec, ServerSettings.joining(files, spec, setup.get()), setup.get().names());
+        }
+        ServerConfig server = machine.findServer().orElseThrow();
+        machine.start(Service.SERVER);
+        if (server.join()) {
+            becomeVoter(server);
+            MachineFiles.write(
+                    files.serverConfig(),
+                    ServerSettings.withoutJoin(Files.readString(files.serverConfig())));
+        }
+        try (var admin = Machine.adminOf(server)) {
+            machine.awaitServer(server, admin);
+        }
+    }
+
+    private void becomeVoter(ServerConfig server) throws IOException, InterruptedException {
+        var member = Leave.member(server);
+        Waiter waiter = machine.waiter();
+        waiter.until("the server to start", () -> requireListening(server.apiBind().reachedHere()));
+        try (var cluster = existingServer(server)) {
+            askedToAdd = true;
+            waiter.until(
+                    "the cluster to add this server, which it must reach at " + member.address(),
+                    () -> cluster.addLearner(member));
+            machine.report("Server " + server.name() + " is a learner and has a copy of the data.");
+            waiter.until("the promotion", () -> cluster.promote(member));
+            machine.report("Server " + server.name() + " is a voter.");
+        }
+    }
+
+    private static void requireListening(HostPort address) throws Waiter.NotYetException {
+        try (var socket = new Socket()) {
+            socket.connect(address.socketAddress());
+        } catch (IOException e) {
+            throw new Waiter.NotYetException(address + ": " + e.getMessage());
+        }
+    }
+
+    private JoinClient existingServer(ServerConfig server) throws IOException {
+        return JoinClient.asAdmin(List.of(JoinClient.url(through)), server.pkiDir());
+    }
+
+    /** The server must still run here: a cluster of two needs its vote to remove it. */
+    private void undo() throws IOException, InterruptedException {
+        var waiter = new Waiter(machine.services(), UNDO_TIMEOUT);
+        machine.services().remove(Service.AGENT);
+        Optional<NodeRemoval> node = NodeRemoval.find(machine);
+        if (node.isPresent()) {
+            try (var removal = node.get()) {
+                removal.deleteNode(waiter);
+            }
+        }
+        if (askedToAdd) {
+            ServerConfig server = machine.findServer().orElseThrow();
+            try (var cluster = existingServer(server)) {
+                waiter.until(
+                        "the removal of this member", () -> cluster.remove(Leave.member(server)));
+            }
+        }
+    }
+
+    /** The agent on a server's machine starts with that server, and discovers the others. */
+    private Optional<AgentEnv> agent(Optional<ServerConfig> server) {
+        HostPort first =
+                server.map(config -> new HostPort(spec.address(), config.apiBind().port()))
+                        .orElse(through);
+        return spec.agent()
+                ? Optional.of(AgentEnv.of(first, token.caHash(), spec))
+                : Optional.empty();
+    }
+}

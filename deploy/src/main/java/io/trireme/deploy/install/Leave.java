@@ -1,0 +1,268 @@
+package io.trireme.deploy.install;
+
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.ObjectKey;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.install.MemberRemovalPlan.Peer;
+import io.trireme.deploy.join.JoinApi;
+import io.trireme.deploy.join.JoinClient;
+import io.trireme.deploy.join.JoinProof;
+import io.trireme.deploy.join.PeerMarker;
+import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.node.agent.AgentConfig;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** {@code trireme leave}: takes this machine out of its cluster, and deletes its state. */
+public final class Leave {
+    private final Machine machine;
+    private final Options options;
+    private final List<Step> steps = new ArrayList<>();
+
+    /**
+     * @param force whether to leave the cluster as it is and only clean this machine
+     * @param deleteCluster whether the last server may delete the only copy of the data
+     */
+    public record Options(boolean dryRun, boolean force, boolean deleteCluster) {}
+
+    private record Step(String description, Waiter.Action action) {}
+
+    public Leave(Machine machine, Options options) {
+        this.machine = machine;
+        this.options = options;
+    }
+
+    /** Reports the steps, takes them unless this is a dry run, and returns their descriptions. */
+    public List<String> run() throws IOException, InterruptedException {
+        if (!Files.exists(machine.files().installRecord())) {
+            throw new ConfigException(
+                    "this machine was not set up by `trireme init` or `trireme join`, or has left already");
+        }
+        Optional<ServerConfig> server = machine.findServer();
+        Optional<NodeRemoval> node = options.force() ? Optional.empty() : NodeRemoval.find(machine);
+        try {
+            plan(server, node);
+            machine.report("Leaving takes these steps:");
+            steps.forEach(step -> machine.report("  - " + step.description()));
+            for (Step step : options.dryRun() ? List.<Step>of() : steps) {
+                step.action().run();
+            }
+        } finally {
+            node.ifPresent(NodeRemoval::close);
+        }
+        machine.report(
+                options.dryRun()
+                        ? "Nothing was changed (--dry-run)."
+                        : "This machine has left the cluster.");
+        return steps.stream().map(Step::description).toList();
+    }
+
+    private void plan(Optional<ServerConfig> server, Optional<NodeRemoval> node)
+            throws IOException, InterruptedException {
+        try {
+            if (options.force()) {
+                planForced(server);
+            } else if (server.isPresent()) {
+                planServer(server.get(), node);
+            } else {
+                planNode(node);
+            }
+        } catch (ApiUnreachableException | ApiClientException e) {
+            throw new IOException(
+                    "cannot ask the cluster, so nothing was changed: "
+                            + e.getMessage()
+                            + "; try again, or use --force to clean only this machine",
+                    e);
+        }
+        MachineFiles files = machine.files();
+        if (server.isPresent()
+                && MachineFiles.hasContent(files.backups())
+                && Files.exists(RecoveryKey.file(files.pki()))) {
+            Path kept = files.etc().resolve("recovery-" + server.get().clusterId() + ".key");
+            steps.add(
+                    new Step(
+                            "keep the backups in "
+                                    + files.backups()
+                                    + ", and their recovery key as "
+                                    + kept,
+                            () ->
+                                    MachineFiles.write(
+                                            kept,
+                                            Files.readString(RecoveryKey.file(files.pki())))));
+        }
+        String state =
+                files.state().stream()
+                        .filter(Files::exists)
+                        .map(Path::toString)
+                        .collect(Collectors.joining(", "));
+        steps.add(
+                new Step(
+                        "stop the services, remove pods and network rules, and delete " + state,
+                        () -> machine.wipe(options.force())));
+    }
+
+    private void planForced(Optional<ServerConfig> server) throws IOException {
+        if (server.isPresent()
+                && server.get().members().size() == 1
+                && !Files.exists(PeerMarker.file(server.get()))) {
+            requireDeleteCluster(server.get());
+        }
+        server.ifPresent(
+                config ->
+                        machine.report(
+                                "The cluster keeps this member. On another server, run: trireme store member remove "
+                                        + config.name()));
+        machine.findAgent()
+                .ifPresent(
+                        agent ->
+                                machine.report(
+                                        "The cluster keeps this node. Run: kubectl delete node "
+                                                + agent.nodeName()));
+    }
+
+    private void planServer(ServerConfig server, Optional<NodeRemoval> node)
+            throws IOException, InterruptedException {
+        var peers = new ArrayList<Peer>();
+        var others = new ArrayList<URI>();
+        try (var any = JoinClient.asAdmin(knownServers(server), server.pkiDir())) {
+            for (JsonNode member : any.members()) {
+                String name = member.path("name").asString();
+                URI api =
+                        apiOf(
+                                HostPort.parse(member.path("address").asString()).orElseThrow(),
+                                server);
+                boolean ready = !name.equals(server.name()) && isReady(api, server);
+                peers.add(new Peer(name, !member.path("role").asString().equals("learner"), ready));
+                if (ready) {
+                    others.add(api);
+                }
+            }
+        }
+        var stop =
+                new Step(
+                        "stop the server, which transfers its leadership",
+                        () -> machine.services().remove(Service.SERVER));
+        var remove =
+                new Step(
+                        "remove member "
+                                + server.name()
+                                + " from the store, which keeps "
+                                + (peers.size() - 1),
+                        () -> removeMember(server, others));
+        switch (MemberRemovalPlan.of(server.name(), peers)) {
+            case NOT_A_MEMBER -> planNode(node);
+            case LAST_SERVER -> requireDeleteCluster(server);
+            case STOP_THEN_REMOVE -> {
+                planNode(node);
+                steps.addAll(List.of(stop, remove));
+            }
+            case REMOVE_THEN_STOP -> {
+                planNode(node);
+                steps.add(remove);
+            }
+            case NO_QUORUM ->
+                    throw new IOException(
+                            "the other servers would have no quorum without this one, so nothing was changed; see `trireme status`, and repair or remove those that are not ready");
+        }
+    }
+
+    /** Its own API first, but its server may be stopped. */
+    private List<URI> knownServers(ServerConfig server) throws IOException {
+        var servers = new LinkedHashSet<>(List.of(apiOf(server.raftBind(), server)));
+        server.members().values().forEach(peer -> servers.add(apiOf(peer, server)));
+        Optional<AgentConfig> agent = machine.findAgent();
+        if (agent.isPresent()) {
+            servers.addAll(Machine.serversOf(agent.get()));
+        }
+        return List.copyOf(servers);
+    }
+
+    private static URI apiOf(HostPort peer, ServerConfig server) {
+        return JoinClient.url(new HostPort(peer.host(), server.apiAdvertise().port()));
+    }
+
+    private static boolean isReady(URI api, ServerConfig server)
+            throws IOException, InterruptedException {
+        try (var client = JoinClient.asAdmin(List.of(api), server.pkiDir())) {
+            client.requireReady();
+            return true;
+        } catch (ApiUnreachableException | ApiClientException _) {
+            return false;
+        }
+    }
+
+    private void removeMember(ServerConfig server, List<URI> others)
+            throws IOException, InterruptedException {
+        try (var cluster = JoinClient.asAdmin(others, server.pkiDir())) {
+            machine.waiter()
+                    .until("the removal of this member", () -> cluster.remove(member(server)));
+        } catch (IOException | ApiClientException e) {
+            // It may still be a voter, and the next run asks it for the members.
+            machine.services().start(Service.SERVER);
+            throw e;
+        }
+    }
+
+    static JoinApi.Member member(ServerConfig server) throws IOException {
+        String address = server.raftBind().toString();
+        return new JoinApi.Member(
+                server.name(),
+                address,
+                JoinProof.of(server.pkiDir()).ofMember(server.name(), address));
+    }
+
+    private void requireDeleteCluster(ServerConfig server) {
+        if (!options.deleteCluster()) {
+            throw new ConfigException(
+                    server.name()
+                            + " is the last server, so leaving deletes the cluster with all its data and keys; to do that, add --delete-cluster");
+        }
+        machine.report(
+                server.name()
+                        + " is the last server: the cluster is deleted with all its data and keys.");
+    }
+
+    private void planNode(Optional<NodeRemoval> found) throws InterruptedException {
+        if (found.isEmpty()) {
+            return;
+        }
+        NodeRemoval node = found.get();
+        var pods =
+                node.podsToEvict().stream()
+                        .map(
+                                pod ->
+                                        ObjectKey.of(pod)
+                                                + (pod.getMetadata().getOwnerReferences().isEmpty()
+                                                        ? " (no controller recreates it)"
+                                                        : ""))
+                        .toList();
+        steps.add(
+                new Step(
+                        "cordon node "
+                                + node.name()
+                                + (pods.isEmpty()
+                                        ? ", which has no pods to evict"
+                                        : " and evict " + String.join(", ", pods)),
+                        () -> node.drain(machine.waiter())));
+        steps.add(
+                new Step(
+                        "stop the agent and delete node " + node.name(),
+                        () -> {
+                            machine.services().remove(Service.AGENT);
+                            node.deleteNode(machine.waiter());
+                        }));
+    }
+}

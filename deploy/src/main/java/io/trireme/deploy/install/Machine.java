@@ -1,0 +1,344 @@
+package io.trireme.deploy.install;
+
+import com.sun.security.auth.module.UnixSystem;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeCondition;
+import io.trireme.api.names.IpRange;
+import io.trireme.client.ApiClient;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.JoinClient;
+import io.trireme.deploy.join.KubeconfigText;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.node.agent.AgentAccess;
+import io.trireme.node.agent.AgentConfig;
+import io.trireme.node.agent.BootstrapToken;
+import io.trireme.node.agent.NodeMachine;
+import io.trireme.node.linux.Commands;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.URI;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** This machine, locked against a second command, with the steps that the commands share. */
+public final class Machine implements AutoCloseable {
+    private final MachineFiles files = MachineFiles.SYSTEM;
+    private final Path launcher;
+    private final Services services;
+    private final Waiter waiter;
+    private final Function<List<String>, AgentConfig> agentParser;
+    private final Consumer<String> progress;
+    private final InstantSource clock;
+    private final FileChannel lock;
+
+    private Machine(
+            Function<List<String>, AgentConfig> agentParser,
+            Consumer<String> progress,
+            Duration timeout,
+            InstantSource clock,
+            FileChannel lock) {
+        Path home = Path.of(System.getProperty("trireme.home", ".")).toAbsolutePath().normalize();
+        this.launcher =
+                Path.of(System.getProperty("trireme.launcher", home.resolve("trireme").toString()));
+        // The test of sd_booted(3).
+        this.services =
+                Files.isDirectory(Path.of("/run/systemd/system"))
+                        ? new SystemdServices(files, home, new Commands())
+                        : new BackgroundServices(files, launcher);
+        this.waiter = new Waiter(services, timeout);
+        this.agentParser = agentParser;
+        this.progress = progress;
+        this.clock = clock;
+        this.lock = lock;
+    }
+
+    /**
+     * @param agentParser reads the arguments of {@code trireme agent}
+     * @param progress receives a line for each step and warning
+     * @param timeout for all waits of the command together
+     * @throws ConfigException unless the user is root on Linux
+     */
+    public static Machine open(
+            Function<List<String>, AgentConfig> agentParser,
+            Consumer<String> progress,
+            Duration timeout,
+            InstantSource clock)
+            throws IOException {
+        if (!System.getProperty("os.name").equals("Linux")) {
+            throw new ConfigException(
+                    "this command needs Linux; `trireme up` runs a local cluster");
+        }
+        if (new UnixSystem().getUid() != 0) {
+            throw new ConfigException("this command needs root; run it with sudo");
+        }
+        var lock =
+                FileChannel.open(
+                        Path.of("/run/trireme-install.lock"),
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.WRITE);
+        if (lock.tryLock() == null) {
+            lock.close();
+            throw new IOException(
+                    "another `trireme init`, `join` or `leave` is running on this machine");
+        }
+        return new Machine(agentParser, progress, timeout, clock, lock);
+    }
+
+    MachineFiles files() {
+        return files;
+    }
+
+    Services services() {
+        return services;
+    }
+
+    Waiter waiter() {
+        return waiter;
+    }
+
+    Instant now() {
+        return clock.instant();
+    }
+
+    void report(String line) {
+        progress.accept(line);
+    }
+
+    Optional<ServerConfig> findServer() {
+        return Optional.of(files.serverConfig())
+                .filter(Files::exists)
+                .map(file -> ServerConfig.load(file, List.of()));
+    }
+
+    /** The agent's configuration without its address, which the machine may have lost. */
+    Optional<AgentConfig> findAgent() throws IOException {
+        if (!Files.exists(files.agentEnv())) {
+            return Optional.empty();
+        }
+        var arguments =
+                AgentEnv.read(files).arguments(files).stream()
+                        .map(word -> word.startsWith("--node-ip=") ? "--node-ip=127.0.0.1" : word)
+                        .toList();
+        return Optional.of(agentParser.apply(arguments));
+    }
+
+    /**
+     * Runs the checks that need no cluster. The caller adds its own, and requires that all pass.
+     */
+    Preflight check(Optional<ServerConfig> server, Optional<AgentEnv> agent)
+            throws IOException, InterruptedException {
+        var checks = new Preflight(progress);
+        checks.checkClock(now(), Files.getLastModifiedTime(launcher).toInstant());
+        if (server.isPresent() && !services.isRunning(Service.SERVER)) {
+            checks.checkFiles(server.get());
+            checks.checkPorts(server.get());
+            checks.checkFsync(server.get().dataDir());
+        }
+        if (agent.isPresent() && !services.isRunning(Service.AGENT)) {
+            AgentConfig config = agentParser.apply(agent.get().arguments(files));
+            checks.checkPort(
+                    new HostPort(config.nodeAddress().getHostAddress(), config.kubelet().port()),
+                    "the kubelet");
+            checks.checkNode(config);
+        }
+        return checks;
+    }
+
+    /**
+     * Issues the certificates from the shared secrets in pki-dir, then writes the configuration.
+     */
+    void configureServer(MachineSpec spec, ServerSettings settings, List<String> sharedNames)
+            throws IOException {
+        ServerConfig config = settings.validate();
+        var serviceAddresses =
+                Stream.of(config.serviceCidr().split(","))
+                        .flatMap(text -> IpRange.find(text.strip()).stream())
+                        .map(range -> range.masked().nth(BigInteger.ONE).canonical())
+                        .toList();
+        var names =
+                Stream.of(
+                                List.of(spec.address(), config.apiAdvertise().host()),
+                                serviceAddresses,
+                                spec.names(),
+                                sharedNames)
+                        .flatMap(List::stream)
+                        .distinct()
+                        .toList();
+        ClusterPki.issueMachine(files.pki(), spec.name(), names, now());
+        MachineFiles.write(files.serverConfig(), settings.text());
+    }
+
+    void start(Service service) throws IOException, InterruptedException {
+        services.start(service);
+        waiter.watch(service);
+    }
+
+    /**
+     * Waits until the server is ready, and writes the administrator's kubeconfig if it is missing.
+     */
+    void awaitServer(ServerConfig server, JoinClient admin)
+            throws IOException, InterruptedException {
+        waiter.until("the server to be ready", admin::requireReady);
+        if (!Files.exists(files.adminKubeconfig())) {
+            var client = ClusterPki.admin(server.pkiDir());
+            var kubeconfig =
+                    new KubeconfigText(
+                            "https://" + server.apiAdvertise(), Files.readAllBytes(client.ca()));
+            MachineFiles.write(
+                    files.adminKubeconfig(),
+                    kubeconfig.withCertificate(
+                            "trireme-admin",
+                            Files.readAllBytes(client.certificate()),
+                            Files.readAllBytes(client.key())));
+        }
+        report("Server " + server.name() + " is ready.");
+    }
+
+    static JoinClient adminOf(ServerConfig server) throws IOException {
+        return JoinClient.asAdmin(
+                List.of(JoinClient.url(server.apiBind().reachedHere())), server.pkiDir());
+    }
+
+    /** Starts the agent, and waits until its node is Ready and can serve logs. */
+    void startNode(AgentEnv env, BootstrapToken token) throws IOException, InterruptedException {
+        MachineFiles.write(files.agentToken(), token.text() + "\n");
+        if (!Files.exists(files.agentEnv())) {
+            MachineFiles.write(files.agentEnv(), env.text());
+        }
+        start(Service.AGENT);
+        AgentConfig agent = findAgent().orElseThrow();
+        var access = new AgentAccess(agent.dataDirectory(), agent.nodeName());
+        var tls =
+                waiter.get(
+                        "the node's certificate",
+                        () ->
+                                access.findTls()
+                                        .orElseThrow(
+                                                () ->
+                                                        new Waiter.NotYetException(
+                                                                "the agent has not joined")));
+        try (var node = new JoinClient(serversOf(agent), tls)) {
+            waiter.until("the node", () -> requireNode(node.api(), agent, access));
+        }
+        Files.delete(files.agentToken());
+        report(
+                "Node "
+                        + agent.nodeName()
+                        + (needsOtherNetwork(agent)
+                                ? " has joined, and becomes Ready once it has a CNI plugin."
+                                : " is Ready."));
+    }
+
+    private static boolean needsOtherNetwork(AgentConfig agent) {
+        return !agent.runs(AgentConfig.Part.NETWORK);
+    }
+
+    private static void requireNode(ApiClient api, AgentConfig agent, AgentAccess access)
+            throws IOException, InterruptedException {
+        if (!agent.runs(AgentConfig.Part.KUBELET)) {
+            return;
+        }
+        NodeCondition ready =
+                api.resource(Node.class).find("", agent.nodeName()).map(Node::getStatus).stream()
+                        .flatMap(status -> status.getConditions().stream())
+                        .filter(condition -> condition.getType().equals("Ready"))
+                        .findAny()
+                        .orElseThrow(() -> new Waiter.NotYetException("it has not registered"));
+        if (!ready.getStatus().equals("True") && !needsOtherNetwork(agent)) {
+            throw new Waiter.NotYetException("it is not Ready: " + ready.getMessage());
+        }
+        if (!access.hasServingCertificate()) {
+            throw new Waiter.NotYetException(
+                    "it has no serving certificate; see `kubectl get csr`");
+        }
+    }
+
+    static List<URI> serversOf(AgentConfig agent) throws IOException {
+        var known = new AgentAccess(agent.dataDirectory(), agent.nodeName()).knownServers();
+        return Stream.concat(agent.join().servers().stream(), known.stream()).distinct().toList();
+    }
+
+    /**
+     * Runs an installation, and removes everything if it fails on a machine that had nothing.
+     *
+     * @param leaveCluster undoes what the installation did in the cluster. If it fails, all stays
+     */
+    <T> T install(InstallRecord record, Waiter.Attempt<T> steps, Waiter.Action leaveCluster)
+            throws IOException, InterruptedException {
+        boolean isNew = record.isNew(files);
+        boolean hadBackups = Files.exists(files.backups());
+        record.write(files);
+        try {
+            T result = steps.run();
+            report(services.describe());
+            return result;
+        } catch (IOException | RuntimeException e) {
+            String kept =
+                    "The machine keeps its state: run this command again, or `trireme leave`.";
+            try {
+                if (isNew) {
+                    leaveCluster.run();
+                    wipe(false);
+                    if (!hadBackups) {
+                        MachineFiles.delete(files.backups());
+                        MachineFiles.deleteIfEmpty(files.serverState());
+                    }
+                }
+                report(isNew ? "Removed all that this command had set up." : kept);
+            } catch (IOException | RuntimeException second) {
+                report("Cannot undo the failed installation: " + second.getMessage() + "\n" + kept);
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Stops the services, and removes pods, network rules and all state but the backups.
+     *
+     * @param force whether to go on if the container runtime cannot remove the pods
+     */
+    void wipe(boolean force) throws IOException, InterruptedException {
+        services.remove(Service.AGENT);
+        services.remove(Service.SERVER);
+        Optional<NodeMachine> node = findAgent().map(NodeMachine::new);
+        if (node.isPresent()) {
+            try {
+                node.get().removePods();
+            } catch (IOException e) {
+                if (!force) {
+                    throw new IOException(
+                            e.getMessage() + "; start it, or run `trireme leave --force`", e);
+                }
+                report("warning: containers may still be running: " + e.getMessage());
+            }
+            node.get().unmountVolumes();
+            node.get().removeNetwork();
+        }
+        for (Path path : files.state()) {
+            MachineFiles.delete(path);
+        }
+        MachineFiles.delete(files.logs());
+        Files.delete(files.installRecord());
+        MachineFiles.deleteIfEmpty(files.etc());
+        MachineFiles.deleteIfEmpty(files.serverState());
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

@@ -1,0 +1,127 @@
+package io.trireme.deploy.install;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.deploy.pki.DurableFile;
+import io.trireme.deploy.pki.PrivateFolder;
+
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The files of an installed machine.
+ *
+ * @param root {@code /}, except in tests
+ */
+public record MachineFiles(Path root) {
+    public static final MachineFiles SYSTEM = new MachineFiles(Path.of("/"));
+
+    public Path serverConfig() {
+        return etc().resolve("server.yaml");
+    }
+
+    public Path adminKubeconfig() {
+        return etc().resolve("admin.kubeconfig");
+    }
+
+    Path etc() {
+        return root.resolve("etc/trireme");
+    }
+
+    Path pki() {
+        return etc().resolve("pki");
+    }
+
+    Path agentEnv() {
+        return etc().resolve("agent.env");
+    }
+
+    Path agentToken() {
+        return etc().resolve("agent-token");
+    }
+
+    Path installRecord() {
+        return etc().resolve("install.json");
+    }
+
+    Path serverState() {
+        return root.resolve("var/lib/trireme");
+    }
+
+    Path store() {
+        return serverState().resolve("store");
+    }
+
+    Path backups() {
+        return serverState().resolve("backups");
+    }
+
+    Path agentData() {
+        return root.resolve("var/lib/trireme-agent");
+    }
+
+    /** Used without systemd only. */
+    Path logs() {
+        return root.resolve("var/log/trireme");
+    }
+
+    /** All state except the backups and the install record. */
+    List<Path> state() {
+        return List.of(
+                store(),
+                agentData(),
+                adminKubeconfig(),
+                agentToken(),
+                agentEnv(),
+                serverConfig(),
+                pki());
+    }
+
+    /** Whether this is a file, or a directory with files. A new file system counts as empty. */
+    static boolean hasContent(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            return Files.exists(path);
+        }
+        try (var files = Files.list(path)) {
+            return files.anyMatch(file -> !file.endsWith("lost+found"));
+        }
+    }
+
+    /** Replaces a file atomically. Only its owner can read a new one. */
+    static void write(Path file, String text) throws IOException {
+        DurableFile.write(file, text.getBytes(UTF_8), true);
+    }
+
+    /** Deletes a file or a tree. A directory that is a mount point or a link is only emptied. */
+    static void delete(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            Files.deleteIfExists(path);
+            return;
+        }
+        try (var children = Files.newDirectoryStream(path)) {
+            for (Path child : children) {
+                PrivateFolder.delete(child);
+            }
+        }
+        deleteIfEmpty(path);
+    }
+
+    static void deleteIfEmpty(Path directory) throws IOException {
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        try {
+            Files.delete(directory);
+        } catch (FileSystemException e) {
+            if (!(e instanceof DirectoryNotEmptyException)
+                    && !String.valueOf(e.getReason()).contains("busy")) {
+                throw e;
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.trireme.deploy.install;
+
+import io.trireme.api.names.IpAddress;
+import io.trireme.api.names.Names;
+import io.trireme.deploy.config.ConfigException;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The choices for one machine.
+ *
+ * @param name of its server and its node
+ * @param address the IP address at which the other machines reach it, in canonical form
+ * @param names further names and addresses for the API server's certificate
+ * @param settings configuration keys of the server
+ */
+public record MachineSpec(
+        String name,
+        String address,
+        boolean server,
+        boolean agent,
+        List<String> names,
+        SortedMap<String, String> settings,
+        List<String> agentArguments) {
+    public MachineSpec {
+        if (!Names.dns1123Subdomain(name).isEmpty()) {
+            throw new ConfigException(
+                    "\""
+                            + name
+                            + "\" is not a valid node name: use lowercase letters, digits, '-' and '.'; set one with --name");
+        }
+        for (String one : names) {
+            if (IpAddress.findStrict(one).isEmpty()
+                    && !Names.dns1123Subdomain(
+                                    one.toLowerCase(Locale.ROOT).replaceFirst("^\\*\\.", ""))
+                            .isEmpty()) {
+                throw new ConfigException(
+                        "--tls-san \""
+                                + one
+                                + "\" must be a DNS name or an IP address, without a port");
+            }
+        }
+        names = List.copyOf(names);
+        settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
+        agentArguments = List.copyOf(agentArguments);
+    }
+
+    IpAddress ip() {
+        return IpAddress.find(address).orElseThrow();
+    }
+
+    /** The options that select these choices. */
+    String options() {
+        var words = new ArrayList<>(List.of("--name", name, "--address", address));
+        names.forEach(one -> words.add("--tls-san " + one));
+        settings.forEach((key, value) -> words.add("--set " + key + "=" + value));
+        agentArguments.forEach(one -> words.add("--agent-arg=" + one));
+        return String.join(" ", words)
+                + (server ? "" : " --agent-only")
+                + (agent ? "" : " --no-agent");
+    }
+}

@@ -1,0 +1,148 @@
+package io.trireme.deploy.install;
+
+import io.trireme.api.names.IpRange;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.JoinApi;
+
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.Yaml;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The keys of a new server's {@code server.yaml}, in the order in which they are written. */
+final class ServerSettings {
+    private static final int API_PORT = 6443;
+    private static final int RAFT_PORT = 2380;
+
+    /** The units and {@code leave} rely on these. */
+    private static final Set<String> FIXED_KEYS =
+            Set.of("name", "cluster-id", "members", "join", "data-dir", "pki-dir");
+
+    private static final List<String> PRIVATE_NETWORKS =
+            List.of("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7");
+
+    private static final String HEADER =
+            "# Written by `trireme init` or `trireme join`. Restart the server after a change.\n# docs/configuration.md lists all keys.\n";
+
+    private final Map<String, Object> keys = new LinkedHashMap<>();
+
+    private ServerSettings(
+            MachineFiles files, MachineSpec machine, Map<String, String> others, int apiPort) {
+        for (String key : machine.settings().keySet()) {
+            if (FIXED_KEYS.contains(key)) {
+                throw new ConfigException("--set cannot change " + key);
+            }
+        }
+        var members = new TreeMap<>(others);
+        members.put(machine.name(), new HostPort(machine.address(), RAFT_PORT).toString());
+        int port =
+                HostPort.parse(machine.settings().getOrDefault("api-bind", ""))
+                        .map(HostPort::port)
+                        .orElse(apiPort);
+        keys.put("name", machine.name());
+        keys.put("data-dir", files.store().toString());
+        keys.put("pki-dir", files.pki().toString());
+        keys.put("members", members);
+        keys.put("api-bind", new HostPort(machine.ip().isV4() ? "0.0.0.0" : "::", port).toString());
+        keys.put("api-advertise", new HostPort(machine.address(), port).toString());
+        keys.put("etcd-bind", "127.0.0.1:2379");
+    }
+
+    /**
+     * The settings of a cluster's first server.
+     *
+     * @param subnet the machine's
+     * @throws ConfigException if the pod or Service range overlaps it
+     */
+    static ServerSettings first(
+            MachineFiles files, MachineSpec machine, IpRange subnet, String clusterId) {
+        var settings = new ServerSettings(files, machine, Map.of(), API_PORT);
+        boolean v4 = machine.ip().isV4();
+        settings.keys.put("cluster-id", clusterId);
+        settings.keys.put("service-cidr", v4 ? "10.96.0.0/16" : "fd00:10:96::/112");
+        settings.keys.put("cluster-cidr", v4 ? "10.244.0.0/16" : "fd00:10:244::/56");
+        settings.keys.put("kubelet-preferred-address-types", List.of("InternalIP"));
+        settings.keys.putAll(machine.settings());
+        settings.requireOutside(subnet);
+        // Nodes may be in other subnets of the same private network.
+        var nodes =
+                PRIVATE_NETWORKS.stream()
+                        .flatMap(text -> IpRange.find(text).stream())
+                        .filter(network -> network.holds(subnet))
+                        .findFirst()
+                        .orElse(subnet);
+        settings.keys.putIfAbsent(
+                "allowed-destinations",
+                Stream.concat(Stream.of(nodes), settings.ranges("cluster-cidr"))
+                        .map(IpRange::toString)
+                        .toList());
+        return settings;
+    }
+
+    /** The settings of a server that waits to be added. */
+    static ServerSettings joining(
+            MachineFiles files, MachineSpec machine, JoinApi.ServerSetup cluster) {
+        var settings = new ServerSettings(files, machine, cluster.members(), cluster.apiPort());
+        cluster.settings().forEach(settings.keys::putIfAbsent);
+        settings.keys.putAll(machine.settings());
+        settings.keys.put("join", true);
+        return settings;
+    }
+
+    private void requireOutside(IpRange subnet) {
+        for (String key : List.of("service-cidr", "cluster-cidr")) {
+            if (ranges(key)
+                    .anyMatch(
+                            range ->
+                                    range.holds(subnet.address())
+                                            || subnet.holds(range.address()))) {
+                throw new ConfigException(
+                        "%s %s overlaps this machine's network %s; choose another range with --set %s=RANGE"
+                                .formatted(key, keys.get(key), subnet, key));
+            }
+        }
+    }
+
+    private Stream<IpRange> ranges(String key) {
+        return Stream.of(String.valueOf(keys.get(key)).split(","))
+                .flatMap(text -> IpRange.find(text.strip()).stream());
+    }
+
+    String text() {
+        var options = new DumperOptions();
+        options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
+        return HEADER + new Yaml(options).dump(keys);
+    }
+
+    /**
+     * Reads the settings as the server will.
+     *
+     * @throws ConfigException naming the key that is wrong
+     */
+    ServerConfig validate() throws IOException {
+        Path file = Files.createTempFile("trireme-", ".yaml");
+        try {
+            return ServerConfig.load(Files.writeString(file, text()), List.of());
+        } catch (ConfigException e) {
+            throw new ConfigException(
+                    e.getMessage().replace(file.toString(), "the server's settings"), e);
+        } finally {
+            Files.delete(file);
+        }
+    }
+
+    /** The text of a configuration once its server has joined. */
+    static String withoutJoin(String text) {
+        return text.replaceAll("(?m)^join:.*\\R?", "");
+    }
+}

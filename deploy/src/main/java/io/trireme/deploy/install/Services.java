@@ -1,0 +1,20 @@
+package io.trireme.deploy.install;
+
+import java.io.IOException;
+
+/** The machine's way to run Trireme's processes. */
+interface Services {
+    /** Starts a service unless it runs. Its configuration files must exist. */
+    void start(Service service) throws IOException, InterruptedException;
+
+    boolean isRunning(Service service) throws IOException, InterruptedException;
+
+    /** Stops a service gracefully, and undoes {@link #start}. It need not be running. */
+    void remove(Service service) throws IOException, InterruptedException;
+
+    /** The last lines of a service's log. */
+    String logTail(Service service) throws IOException, InterruptedException;
+
+    /** One sentence on how the services run and where they log. */
+    String describe();
+}

@@ -1,0 +1,143 @@
+package io.trireme.deploy.install;
+
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.node.linux.Commands;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Services as systemd units. A tarball's units are copied to /etc; the .deb brings its own. */
+final class SystemdServices implements Services {
+    private static final String USER = "trireme";
+    private static final String MARK = "# Installed by `trireme init` or `trireme join`.\n";
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final MachineFiles files;
+    private final Path home;
+    private final Commands commands;
+
+    /**
+     * @param home the unpacked package or the checkout
+     */
+    SystemdServices(MachineFiles files, Path home, Commands commands) {
+        this.files = files;
+        this.home = home;
+        this.commands = commands;
+    }
+
+    @Override
+    public void start(Service service) throws IOException, InterruptedException {
+        installUnit(service);
+        if (service == Service.SERVER) {
+            giveFilesToUser();
+        }
+        run("systemctl", "daemon-reload");
+        run("systemctl", "enable", "--now", service.unit());
+    }
+
+    private void installUnit(Service service) throws IOException {
+        if (hasUnit(service)) {
+            return;
+        }
+        // The server's unit hides the first directories, and systemd would interpret other
+        // characters.
+        if (!home.toString().matches("(?!/(home|root|tmp|var/tmp)(/|$))[\\w./+-]+")) {
+            throw new ConfigException(
+                    "systemd cannot run Trireme from " + home + "; move it to /opt/trireme");
+        }
+        Path packaged = home.resolve("share/systemd").resolve(service.unit());
+        Path source =
+                Files.exists(packaged)
+                        ? packaged
+                        : home.resolve("deploy/three-nodes").resolve(service.unit());
+        Files.createDirectories(ownUnit(service).getParent());
+        MachineFiles.write(
+                ownUnit(service),
+                MARK + Files.readString(source).replace("/opt/trireme", home.toString()));
+        Files.setPosixFilePermissions(
+                ownUnit(service), PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    private void giveFilesToUser() throws IOException, InterruptedException {
+        if (!succeeds("id", "--user", USER)) {
+            run(
+                    "useradd",
+                    "--system",
+                    "--user-group",
+                    "--home-dir",
+                    files.serverState().toString(),
+                    "--shell",
+                    "/usr/sbin/nologin",
+                    USER);
+        }
+        run("chown", "--recursive", USER + ":" + USER, files.pki().toString());
+        run("chgrp", USER, files.etc().toString(), files.serverConfig().toString());
+        Files.setPosixFilePermissions(files.etc(), PosixFilePermissions.fromString("rwxr-x---"));
+        Files.setPosixFilePermissions(
+                files.serverConfig(), PosixFilePermissions.fromString("rw-r-----"));
+    }
+
+    @Override
+    public boolean isRunning(Service service) throws InterruptedException {
+        return succeeds("systemctl", "is-active", "--quiet", service.unit());
+    }
+
+    @Override
+    public void remove(Service service) throws IOException, InterruptedException {
+        if (!hasUnit(service)) {
+            return;
+        }
+        run("systemctl", "disable", "--now", service.unit());
+        if (Files.exists(ownUnit(service)) && Files.readString(ownUnit(service)).startsWith(MARK)) {
+            Files.delete(ownUnit(service));
+            run("systemctl", "daemon-reload");
+        }
+    }
+
+    @Override
+    public String logTail(Service service) throws InterruptedException {
+        return run(
+                        "journalctl",
+                        "--unit",
+                        service.unit(),
+                        "--lines",
+                        "10",
+                        "--output",
+                        "cat",
+                        "--no-pager")
+                .strip();
+    }
+
+    @Override
+    public String describe() {
+        return "systemd runs Trireme. Logs: journalctl -u 'trireme-*'";
+    }
+
+    private boolean hasUnit(Service service) {
+        return Stream.of("etc", "usr/lib", "lib")
+                .anyMatch(
+                        base ->
+                                Files.exists(
+                                        files.root()
+                                                .resolve(base)
+                                                .resolve("systemd/system")
+                                                .resolve(service.unit())));
+    }
+
+    private Path ownUnit(Service service) {
+        return files.root().resolve("etc/systemd/system").resolve(service.unit());
+    }
+
+    private boolean succeeds(String... command) throws InterruptedException {
+        return commands.execute(List.of(command), "", TIMEOUT).exitCode() == 0;
+    }
+
+    private String run(String... command) throws InterruptedException {
+        return commands.run(List.of(command), "", TIMEOUT);
+    }
+}

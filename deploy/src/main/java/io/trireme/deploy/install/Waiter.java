@@ -1,0 +1,119 @@
+package io.trireme.deploy.install;
+
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.node.task.Deadline;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** Waits and retries within a command's time limit. */
+final class Waiter {
+    private static final Duration PAUSE = Duration.ofMillis(200);
+
+    /** A server checks tokens and roles against its caches, which may not hold new ones yet. */
+    private static final Duration CACHE_DELAY = Duration.ofSeconds(3);
+
+    private final Services services;
+    private final Duration timeout;
+    private final Deadline deadline;
+    private final Set<Service> watched = EnumSet.noneOf(Service.class);
+
+    Waiter(Services services, Duration timeout) {
+        this.services = services;
+        this.timeout = timeout;
+        this.deadline = Deadline.in(timeout);
+    }
+
+    interface Attempt<T> {
+        T run() throws IOException, InterruptedException;
+    }
+
+    interface Action {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /** Thrown by an attempt whose goal is not reached yet; the message says why. */
+    static final class NotYetException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NotYetException(String message) {
+            super(message);
+        }
+    }
+
+    /** Makes all later waits fail as soon as the service has exited. */
+    void watch(Service service) {
+        watched.add(service);
+    }
+
+    void until(String goal, Action action) throws IOException, InterruptedException {
+        boolean _ =
+                get(
+                        goal,
+                        () -> {
+                            action.run();
+                            return true;
+                        });
+    }
+
+    /**
+     * Repeats an attempt while it fails for a reason that may pass.
+     *
+     * @param goal completes "timed out waiting for"
+     */
+    <T> T get(String goal, Attempt<T> attempt) throws IOException, InterruptedException {
+        Optional<Deadline> cachesCurrent = Optional.empty();
+        while (true) {
+            String reason;
+            try {
+                return attempt.run();
+            } catch (NotYetException | ApiUnreachableException e) {
+                reason = e.getMessage();
+            } catch (ApiClientException e) {
+                if (e.code() == 401 || e.isForbidden()) {
+                    cachesCurrent = cachesCurrent.or(() -> Optional.of(Deadline.in(CACHE_DELAY)));
+                    if (cachesCurrent.orElseThrow().passed()) {
+                        throw e;
+                    }
+                } else if (e.code() < 500 && !e.isTooManyRequests()) {
+                    throw e;
+                }
+                reason = e.getMessage();
+            }
+            requireRunning();
+            if (deadline.passed()) {
+                throw new IOException(
+                        "timed out after %d s (--timeout) waiting for %s: %s%s"
+                                .formatted(timeout.toSeconds(), goal, reason, logs()));
+            }
+            Thread.sleep(PAUSE);
+        }
+    }
+
+    private void requireRunning() throws IOException, InterruptedException {
+        for (Service service : watched) {
+            if (!services.isRunning(service)) {
+                throw new IOException("the " + service.command() + " has exited" + log(service));
+            }
+        }
+    }
+
+    private String logs() throws IOException, InterruptedException {
+        var logs = new StringBuilder();
+        for (Service service : watched) {
+            logs.append(log(service));
+        }
+        return logs.toString();
+    }
+
+    private String log(Service service) throws IOException, InterruptedException {
+        return "\nThe "
+                + service.command()
+                + "'s log ends with:\n"
+                + services.logTail(service).indent(2).stripTrailing();
+    }
+}

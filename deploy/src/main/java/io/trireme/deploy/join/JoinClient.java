@@ -1,0 +1,128 @@
+package io.trireme.deploy.join;
+
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClient;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.json.StatusReader;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.join.JoinApi.Checked;
+import io.trireme.deploy.join.JoinApi.Machine;
+import io.trireme.deploy.join.JoinApi.ServerSetup;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.node.agent.AgentAccess;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import javax.net.ssl.SSLContext;
+
+/**
+ * The client of the {@link JoinApi}, and of the rest of the API with the same credentials. Calls
+ * throw {@link ApiClientException} and {@link ApiUnreachableException}, and are not retried.
+ */
+public final class JoinClient implements AutoCloseable {
+    /** Generous, because the first handshake of a JVM on a busy machine is slow. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
+
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
+
+    private final HttpTransport transport;
+    private final ApiClient api;
+
+    /**
+     * @param servers tried in this order
+     */
+    public JoinClient(List<URI> servers, SSLContext tls) {
+        this.transport =
+                new HttpTransport(
+                        HttpTransportConfig.of(servers, tls)
+                                .withLimits(CONNECT_TIMEOUT, CALL_TIMEOUT, CALL_TIMEOUT));
+        this.api = new ApiClient(transport);
+    }
+
+    /** A client with the administrator's certificate from a pki-dir. */
+    public static JoinClient asAdmin(List<URI> servers, Path pkiDir) throws IOException {
+        var admin = ClusterPki.admin(pkiDir).require("copy the operator's admin.* there");
+        return new JoinClient(
+                servers, AgentAccess.mutualTls(admin.ca(), admin.certificate(), admin.key()));
+    }
+
+    public static URI url(HostPort server) {
+        return URI.create("https://" + server);
+    }
+
+    public ApiClient api() {
+        return api;
+    }
+
+    public Checked check(JoinToken token, Machine machine) throws InterruptedException {
+        return JoinApi.JSON.readValue(
+                send(withToken(post(JoinApi.CHECK, machine), token)), Checked.class);
+    }
+
+    public ServerSetup setup(JoinToken token, Machine machine) throws InterruptedException {
+        return JoinApi.JSON.readValue(
+                send(withToken(post(JoinApi.SETUP, machine), token)), ServerSetup.class);
+    }
+
+    /** Returns when the new learner has nearly caught up. */
+    public void addLearner(JoinApi.Member member) throws InterruptedException {
+        send(post(JoinApi.ADD, member));
+    }
+
+    public void promote(JoinApi.Member member) throws InterruptedException {
+        send(post(JoinApi.PROMOTE, member));
+    }
+
+    public void remove(JoinApi.Member member) throws InterruptedException {
+        send(post(JoinApi.REMOVE, member));
+    }
+
+    public void deleteOwnNode() throws InterruptedException {
+        send(post(JoinApi.DELETE_NODE, Map.of()));
+    }
+
+    public void requireReady() throws InterruptedException {
+        send(ApiCall.get("/readyz"));
+    }
+
+    /** The store's members, as the server that responds knows them. */
+    public JsonNode members() throws InterruptedException {
+        return JoinApi.JSON.readTree(send(ApiCall.get("/trireme/v1/members"))).path("members");
+    }
+
+    private static ApiCall post(String path, Object body) {
+        return new ApiCall(
+                "POST",
+                path,
+                new TreeMap<>(Map.of("content-type", "application/json")),
+                JoinApi.JSON.writeValueAsBytes(body));
+    }
+
+    private static ApiCall withToken(ApiCall call, JoinToken token) {
+        return call.withHeader("authorization", "Bearer " + token.bootstrap().text());
+    }
+
+    private byte[] send(ApiCall call) throws InterruptedException {
+        var response = api.call(call);
+        if (!response.success()) {
+            throw new ApiClientException(
+                    StatusReader.read(response.status(), response.headers(), response.body()));
+        }
+        return response.body();
+    }
+
+    @Override
+    public void close() {
+        transport.close();
+    }
+}

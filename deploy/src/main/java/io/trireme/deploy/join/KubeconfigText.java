@@ -1,0 +1,73 @@
+package io.trireme.deploy.join;
+
+import java.util.Base64;
+
+/** Kubeconfigs for one cluster that contain their certificates. */
+public final class KubeconfigText {
+    private final String server;
+    private final String ca;
+
+    /**
+     * @param server a URL
+     * @param ca PEM
+     */
+    public KubeconfigText(String server, byte[] ca) {
+        this.server = server;
+        this.ca = base64(ca);
+    }
+
+    /** The form of cluster-info. kubeadm finds its cluster by the empty name. */
+    String withoutUser() {
+        return cluster("");
+    }
+
+    public String withCertificate(String user, byte[] certificate, byte[] key) {
+        return withUser(
+                user,
+                "client-certificate-data: %s\n    client-key-data: %s"
+                        .formatted(base64(certificate), base64(key)));
+    }
+
+    public String withToken(String user, String token) {
+        return withUser(user, "token: " + quoted(token));
+    }
+
+    private String withUser(String user, String credentials) {
+        return cluster("trireme")
+                + """
+                users:
+                - name: %1$s
+                  user:
+                    %2$s
+                contexts:
+                - name: trireme
+                  context:
+                    cluster: trireme
+                    user: %1$s
+                current-context: trireme
+                """
+                        .formatted(quoted(user), credentials);
+    }
+
+    private String cluster(String name) {
+        return """
+                apiVersion: v1
+                kind: Config
+                clusters:
+                - name: %s
+                  cluster:
+                    server: %s
+                    certificate-authority-data: %s
+                """
+                .formatted(quoted(name), quoted(server), ca);
+    }
+
+    /** A JSON string is also a YAML scalar. */
+    private static String quoted(String text) {
+        return JoinApi.JSON.writeValueAsString(text);
+    }
+
+    private static String base64(byte[] bytes) {
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+}

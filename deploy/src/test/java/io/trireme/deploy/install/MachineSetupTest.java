@@ -1,0 +1,194 @@
+package io.trireme.deploy.install;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.api.names.IpRange;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.JoinApi;
+import io.trireme.node.agent.CaHash;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The settings, records and checks of a machine, without starting anything. */
+final class MachineSetupTest {
+    @TempDir Path root;
+
+    private static MachineSpec spec(
+            String address, Map<String, String> settings, String... agentArguments) {
+        return new MachineSpec(
+                "a",
+                address,
+                true,
+                true,
+                List.of(),
+                new TreeMap<>(settings),
+                List.of(agentArguments));
+    }
+
+    private ServerConfig first(String address, String subnet, Map<String, String> settings)
+            throws IOException {
+        return ServerSettings.first(
+                        new MachineFiles(root),
+                        spec(address, settings),
+                        IpRange.find(subnet).orElseThrow(),
+                        "id")
+                .validate();
+    }
+
+    private static void assertRejected(String message, Executable call) {
+        var thrown = assertThrows(ConfigException.class, call);
+        assertTrue(thrown.getMessage().contains(message), thrown::getMessage);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.1.2.3, 10.1.2.3/32, 10.0.0.0/8, 10.244.0.0/16",
+        "192.0.2.11, 192.0.2.0/24, 192.0.2.0/24, 10.244.0.0/16",
+        "2001:db8::11, 2001:db8::/64, 2001:db8::/64, fd00:10:244::/56"
+    })
+    void firstServerMayCallTheNodesNetworkAndThePods(
+            String address, String subnet, String nodes, String pods) throws IOException {
+        var config = first(address, subnet, Map.of());
+        assertEquals(List.of(nodes, pods), config.outgoing().allowed());
+        assertEquals(new HostPort(address, 6443), config.apiAdvertise());
+    }
+
+    @Test
+    void setReplacesADefaultAndWhatFollowsFromIt() throws IOException {
+        var config =
+                first(
+                        "192.0.2.11",
+                        "192.0.2.0/24",
+                        Map.of("cluster-cidr", "10.32.0.0/12", "api-bind", "0.0.0.0:8443"));
+        assertEquals(List.of("192.0.2.0/24", "10.32.0.0/12"), config.outgoing().allowed());
+        assertEquals(8443, config.apiAdvertise().port());
+    }
+
+    @Test
+    void wrongSettingsAreNamed() {
+        assertRejected(
+                "--set cluster-cidr=RANGE", () -> first("10.244.1.5", "10.244.1.0/24", Map.of()));
+        assertRejected(
+                "the server's settings: unknown key colour",
+                () -> first("192.0.2.11", "192.0.2.0/24", Map.of("colour", "red")));
+        assertRejected(
+                "--set cannot change data-dir",
+                () -> first("192.0.2.11", "192.0.2.0/24", Map.of("data-dir", "/srv")));
+    }
+
+    @Test
+    void joiningServerCopiesTheClustersSettingsAndDropsJoinAfterwards() throws IOException {
+        var cluster =
+                new JoinApi.ServerSetup(
+                        new TreeMap<>(),
+                        new TreeMap<>(Map.of("cluster-id", "id", "service-cidr", "10.1.0.0/16")),
+                        new TreeMap<>(Map.of("b", "192.0.2.12:2380")),
+                        List.of(),
+                        8443);
+        var settings =
+                ServerSettings.joining(
+                        new MachineFiles(root), spec("192.0.2.11", Map.of()), cluster);
+        assertTrue(settings.validate().join());
+
+        var joined =
+                ServerConfig.load(
+                        Files.writeString(
+                                root.resolve("server.yaml"),
+                                ServerSettings.withoutJoin(settings.text())),
+                        List.of());
+        assertFalse(joined.join());
+        assertEquals("10.1.0.0/16", joined.serviceCidr());
+        assertEquals(Set.of("a", "b"), joined.members().keySet());
+        assertEquals("192.0.2.11:8443", joined.apiAdvertise().toString());
+    }
+
+    @Test
+    void onlyTheSameCommandResumesAnInstallation() throws IOException {
+        var files = new MachineFiles(root);
+        var record = new InstallRecord("join", "--name a", "sha256:1");
+        assertTrue(record.isNew(files));
+        record.write(files);
+        assertFalse(record.isNew(files));
+        assertRejected(
+                "another cluster",
+                () -> new InstallRecord("join", "--name a", "sha256:2").isNew(files));
+        assertRejected(
+                "set up by `trireme join --name a`",
+                () -> new InstallRecord("init", "--name a", "").isNew(files));
+    }
+
+    @Test
+    void manualInstallationIsNotTakenOver() throws IOException {
+        var files = new MachineFiles(root);
+        Files.writeString(Files.createDirectories(files.store()).resolve("data"), "");
+        assertRejected(
+                files.store() + " exists", () -> new InstallRecord("init", "", "").isNew(files));
+    }
+
+    @Test
+    void agentEnvSurvivesAnEditorAndTakesOnlyPlainWords() throws IOException {
+        var files = new MachineFiles(root);
+        var server = new HostPort("192.0.2.11", 6443);
+        var env =
+                AgentEnv.of(server, new CaHash("0"), spec("192.0.2.21", Map.of(), "--max-pods=50"));
+        Files.createDirectories(files.etc());
+        Files.writeString(files.agentEnv(), "\uFEFF" + env.text().replace("\n", "\r\n"));
+        assertEquals(env, AgentEnv.read(files));
+        assertRejected(
+                "must be one word",
+                () ->
+                        AgentEnv.of(
+                                server, new CaHash("0"), spec("192.0.2.21", Map.of(), "--a\nB=c")));
+        assertRejected(
+                "cannot set --data-dir",
+                () ->
+                        AgentEnv.of(
+                                server,
+                                new CaHash("0"),
+                                spec("192.0.2.21", Map.of(), "--data-dir=/")));
+    }
+
+    @Test
+    void warningsPassAndFailuresAreListedTogether() throws IOException {
+        var warnings = new ArrayList<String>();
+        var checks = new Preflight(warnings::add);
+        var now = Instant.parse("2030-01-01T00:00:00Z");
+        checks.checkSkew(now, now.plusSeconds(20), now.plusSeconds(30));
+        checks.checkSkew(now, now.minusSeconds(60), now);
+        checks.requirePassed();
+        assertEquals(
+                List.of(
+                        "warning: the clock differs from the server's by 60 s; enable NTP on both machines"),
+                warnings);
+
+        checks.checkSkew(now, now.plusSeconds(600), now);
+        checks.checkClock(Instant.EPOCH, now);
+        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            checks.checkPort(new HostPort("127.0.0.1", taken.getLocalPort()), "Raft");
+        }
+        for (String failure : List.of("by 600 s", "before this program was built", "for Raft")) {
+            assertRejected(failure, checks::requirePassed);
+        }
+    }
+}
