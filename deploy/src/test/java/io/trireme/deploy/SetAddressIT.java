@@ -137,7 +137,7 @@ final class SetAddressIT {
         command.assertSaid(78, "give no port", "set-address", NEW + ":2380", option);
         command.assertSaid(78, "cannot listen on 192.0.2.99", "set-address", "192.0.2.99", option);
         command.assertSaid(
-                1, "no Raft leader confirmed", "set-address", NEW, option, "--timeout=0");
+                1, "no Raft leader confirmed", "set-address", NEW, option, "--timeout=1ms");
         Files.delete(directory.resolve("pki/raft-ca.key"));
         command.assertSaid(78, "raft-ca.key is not in", "set-address", "127.0.0.3", option);
 

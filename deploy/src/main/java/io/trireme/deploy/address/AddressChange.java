@@ -34,6 +34,10 @@ import java.util.regex.Pattern;
 public final class AddressChange {
     private static final List<String> SERVING = List.of("-apiserver.crt", "-raft.crt", "-etcd.crt");
 
+    /** The files that {@code init} and {@code join} write beside the configuration. */
+    private static final List<String> SIBLINGS =
+            List.of("agent.env", "admin.kubeconfig", "install.json");
+
     private final Path file;
     private final ServerConfig config;
     private final String host;
@@ -64,7 +68,9 @@ public final class AddressChange {
         ServerConfig moved = after.load();
         addToCertificates(now);
         updateMembership(moved, limit);
-        updateAgent();
+        for (String name : SIBLINGS) {
+            updateSibling(file.resolveSibling(name));
+        }
         if (!after.equals(before)) {
             write(file, after.text());
         }
@@ -164,8 +170,7 @@ public final class AddressChange {
         report.accept("membership", config.name() + " at " + address);
     }
 
-    private void updateAgent() throws IOException {
-        Path settings = file.resolveSibling("agent.env");
+    private void updateSibling(Path settings) throws IOException {
         if (Files.exists(settings)) {
             String before = Files.readString(settings);
             String after = replaceHost(before, config.raftBind().host(), host);
@@ -177,13 +182,15 @@ public final class AddressChange {
         }
     }
 
-    /** Replaces a host before a port, and as the value of {@code --node-ip}. */
-    static String replaceHost(String text, String old, String host) {
+    /**
+     * Replaces a host before a port, and as the value of {@code --node-ip} or {@code --address}.
+     */
+    private static String replaceHost(String text, String old, String host) {
         return text.replaceAll(
                         "(?<![\\w.-])" + Pattern.quote(inUrl(old)) + "(?=:\\d)",
                         Matcher.quoteReplacement(inUrl(host)))
                 .replaceAll(
-                        "(?i)(node.ip[= ]\"?)" + Pattern.quote(old) + "(?![\\w.:-])",
+                        "(?i)((?:node.ip|--address)[= ]\"?)" + Pattern.quote(old) + "(?![\\w.:-])",
                         "$1" + Matcher.quoteReplacement(host));
     }
 

@@ -5,6 +5,7 @@ import io.trireme.deploy.address.AddressChange;
 import io.trireme.deploy.config.ConfigException;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -31,6 +32,7 @@ import java.util.regex.Pattern;
         },
         mixinStandardHelpOptions = true)
 public final class SetAddressCommand implements Callable<Integer> {
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern HOST_NAME =
             Pattern.compile("(?![0-9.]+$)[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?");
 
@@ -55,18 +57,14 @@ public final class SetAddressCommand implements Callable<Integer> {
             description = "accept an address that this machine does not have yet")
     private boolean force;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            description = "how long to wait for the Raft leader (default: ${DEFAULT-VALUE})")
-    private int timeoutSeconds = 30;
+    @Mixin private TimeoutOption timeout;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         String host = requireHost();
         PrintWriter out = spec.commandLine().getOut();
         new AddressChange(file, host, dryRun, (what, how) -> out.println(what + ": " + how))
-                .run(InstantSource.system().instant(), Duration.ofSeconds(timeoutSeconds));
+                .run(InstantSource.system().instant(), timeout.orElse(LEADER_TIMEOUT));
         out.println(
                 dryRun
                         ? "Nothing was changed (--dry-run)."
