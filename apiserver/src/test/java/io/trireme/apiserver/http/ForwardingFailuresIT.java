@@ -114,13 +114,13 @@ final class ForwardingFailuresIT {
                     peer.writeHead("HTTP/1.1 200 OK", "Content-Length: 2");
                     peer.write("ok");
                 });
-        var identity = passing.wire.pki.client("CN=kubelet-client");
+        var old = passing.wire.pki.client("CN=before-renewal");
+        var renewed = passing.wire.pki.client("CN=kubelet-client");
+        var identity = new ClientIdentity(List.of(old.certificate()), old.key());
         var tls =
                 UpstreamTls.verifying(
-                        List.of(passing.wire.pki.certificate()),
-                        Optional.of(
-                                new ClientIdentity(
-                                        List.of(identity.certificate()), identity.key())));
+                        List.of(passing.wire.pki.certificate()), Optional.of(identity));
+        identity.replace(List.of(renewed.certificate()), renewed.key());
         passing.forward(
                 to -> Forwarding.to(Destination.https("127.0.0.1", passing.otherPort(), tls), "/"));
         try (var client = passing.wire.client(Version.HTTP_2)) {
