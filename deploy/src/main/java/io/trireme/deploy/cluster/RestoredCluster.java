@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * says so, and it does not start: some of its servers would begin empty.
  */
 public final class RestoredCluster {
+    /** The default distance between a backup's revision and the new cluster's first one. */
+    public static final long REVISION_BUMP = 1_000_000_000;
+
     private static final String MARK = "restoring";
     private static final String LOCK = "lock";
 

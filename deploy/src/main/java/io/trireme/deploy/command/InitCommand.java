@@ -3,14 +3,18 @@ package io.trireme.deploy.command;
 import io.trireme.deploy.install.Init;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.install.MachineSpec;
+import io.trireme.deploy.install.Restore;
+import io.trireme.store.backup.BackupFileException;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -36,6 +40,19 @@ public final class InitCommand implements Callable<Integer> {
                     "the printed tokens' lifetime; 0 for no expiry (default: ${DEFAULT-VALUE})")
     private String ttl = "24h";
 
+    @Option(
+            names = "--restore",
+            paramLabel = "FILE",
+            description =
+                    "create the cluster from a backup, with the old CAs, keys and settings in FILE.secrets")
+    private Path backup;
+
+    @Option(
+            names = "--recovery-key",
+            paramLabel = "KEY",
+            description = "the old cluster's recovery.key, which --restore needs")
+    private Path recoveryKey;
+
     @Mixin private MachineRun run;
 
     private record Report(
@@ -44,10 +61,24 @@ public final class InitCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Optional<Duration> lifetime = Lifetime.parse(spec, ttl);
+        if ((backup == null) != (recoveryKey == null)) {
+            throw new ParameterException(
+                    spec.commandLine(), "pass --restore and --recovery-key together");
+        }
+        Optional<Restore> restore;
+        try {
+            restore =
+                    backup == null
+                            ? Optional.empty()
+                            : Optional.of(Restore.read(backup, recoveryKey));
+        } catch (BackupFileException e) {
+            spec.commandLine().getErr().println("trireme: " + e.getMessage());
+            return RestoreOptions.EXIT_DAMAGED;
+        }
         return run.run(
                 machine -> {
                     MachineSpec own = options.spec(true);
-                    Init.JoinCommands join = new Init(machine, own).run(lifetime);
+                    Init.JoinCommands join = new Init(machine, own, restore).run(lifetime);
                     String kubeconfig = MachineFiles.SYSTEM.adminKubeconfig().toString();
                     run.say(
                             """
@@ -69,6 +100,10 @@ public final class InitCommand implements Callable<Integer> {
                                             lifetime.isPresent()
                                                     ? "expire in " + ttl
                                                     : "do not expire"));
+                    run.say(
+                            "\nCopy "
+                                    + MachineFiles.SYSTEM.recoveryKey()
+                                    + " to a safe place off this machine: a restore from the backups needs it.");
                     return new Report(
                             own.name(), own.address(), kubeconfig, join.server(), join.worker());
                 });

@@ -77,7 +77,7 @@ final class RestoreOptions {
                 "must exceed the number of writes to the old cluster since the backup",
                 "(default: ${DEFAULT-VALUE})"
             })
-    private long bump = 1_000_000_000;
+    private long bump = RestoredCluster.REVISION_BUMP;
 
     /**
      * Looks at all that does not depend on the backup, for before it is made.

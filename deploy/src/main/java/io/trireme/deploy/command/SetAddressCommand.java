@@ -3,6 +3,8 @@ package io.trireme.deploy.command;
 import io.trireme.api.names.IpAddress;
 import io.trireme.deploy.address.AddressChange;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.install.Machine;
+import io.trireme.deploy.install.MachineFiles;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,10 +30,12 @@ import java.util.regex.Pattern;
         description = {
             "Moves a server to another IP address or host name; its ports stay.",
             "Changes its certificates, the store's membership, its configuration and the agent.env beside it.",
+            "On a machine of `init` or `join` it then restarts the server and the agent.",
             "The server need not run. After a failure, run the command again."
         },
         mixinStandardHelpOptions = true)
 public final class SetAddressCommand implements Callable<Integer> {
+    private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern HOST_NAME =
             Pattern.compile("(?![0-9.]+$)[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?");
@@ -47,14 +51,15 @@ public final class SetAddressCommand implements Callable<Integer> {
             names = "--config",
             paramLabel = "FILE",
             description = "the server's configuration (default: ${DEFAULT-VALUE})")
-    private Path file = Path.of("/etc/trireme/server.yaml");
+    private Path file = MachineFiles.SYSTEM.serverConfig();
 
     @Option(names = "--dry-run", description = "print what would be changed, and exit")
     private boolean dryRun;
 
     @Option(
             names = "--force",
-            description = "accept an address that this machine does not have yet")
+            description =
+                    "accept an address that this machine does not have yet, and restart nothing")
     private boolean force;
 
     @Mixin private TimeoutOption timeout;
@@ -63,12 +68,28 @@ public final class SetAddressCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         String host = requireHost();
         PrintWriter out = spec.commandLine().getOut();
-        new AddressChange(file, host, dryRun, (what, how) -> out.println(what + ": " + how))
-                .run(InstantSource.system().instant(), timeout.orElse(LEADER_TIMEOUT));
-        out.println(
-                dryRun
-                        ? "Nothing was changed (--dry-run)."
-                        : "Restart the server now, and the agent if this machine has one:\n  systemctl restart trireme-server trireme-agent");
+        var change =
+                new AddressChange(
+                        file, host, dryRun, (what, how) -> out.println(what + ": " + how));
+        var clock = InstantSource.system();
+        if (!dryRun && MachineFiles.SYSTEM.isInstalledServer(file)) {
+            try (var machine =
+                    Machine.open(MachineRun::parseAgent, out::println, RESTART_TIMEOUT, clock)) {
+                change.run(clock.instant(), timeout.orElse(LEADER_TIMEOUT));
+                if (force) {
+                    out.println(
+                            "Once the machine has the address, run this command again without --force.");
+                } else {
+                    machine.restart();
+                }
+            }
+        } else {
+            change.run(clock.instant(), timeout.orElse(LEADER_TIMEOUT));
+            out.println(
+                    dryRun
+                            ? "Nothing was changed (--dry-run)."
+                            : "Restart the server now, and the agent if this machine has one.");
+        }
         out.flush();
         return 0;
     }

@@ -69,6 +69,8 @@ public record ServerConfig(
         ControllerSettings controllers,
         SchedulerSettings scheduler) {
 
+    public static final String SERVICE_CIDR_DEFAULT = "10.0.0.0/24";
+
     /** What {@code deploy/three-nodes/server.yaml} comes with. */
     private static final String CLUSTER_ID_PLACEHOLDER = "00000000-0000-0000-0000-000000000000";
 
@@ -213,7 +215,7 @@ public record ServerConfig(
     public static ServerConfig load(Path file, Collection<String> overrides) {
         var settings = Settings.load(file, overrides);
         HostPort bind = settings.requireAddress("api-bind");
-        String serviceCidr = settings.findText("service-cidr").orElse("10.0.0.0/24");
+        String serviceCidr = settings.findText("service-cidr").orElse(SERVICE_CIDR_DEFAULT);
         var config =
                 new ServerConfig(
                         settings.requireText("name"),

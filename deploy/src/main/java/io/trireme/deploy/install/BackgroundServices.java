@@ -60,6 +60,12 @@ final class BackgroundServices implements Services {
     }
 
     @Override
+    public void restart(Service service) throws IOException, InterruptedException {
+        remove(service);
+        start(service);
+    }
+
+    @Override
     public boolean isRunning(Service service) throws IOException {
         return pidFile(service).find().isPresent();
     }

@@ -1,5 +1,6 @@
 package io.trireme.deploy.install;
 
+import io.trireme.api.names.IpRange;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
@@ -20,8 +21,10 @@ import java.util.UUID;
 public final class Init {
     private final Machine machine;
     private final MachineSpec spec;
+    private final Optional<Restore> restore;
 
-    public Init(Machine machine, MachineSpec spec) {
+    public Init(Machine machine, MachineSpec spec, Optional<Restore> restore) {
+        this.restore = restore;
         this.machine = machine;
         this.spec = spec;
     }
@@ -34,13 +37,16 @@ public final class Init {
      */
     public JoinCommands run(Optional<Duration> tokenLifetime)
             throws IOException, InterruptedException {
-        var record = new InstallRecord("init", spec.options(), "");
+        var record =
+                new InstallRecord(
+                        "init", spec.options() + restore.map(Restore::option).orElse(""), "");
         boolean _ = record.isNew(machine.files());
+        IpRange subnet = MachineAddress.subnet(spec.ip());
         var settings =
                 ServerSettings.first(
                         machine.files(),
-                        spec,
-                        MachineAddress.subnet(spec.ip()),
+                        restore.map(backup -> backup.withOldSettings(spec, subnet)).orElse(spec),
+                        subnet,
                         UUID.randomUUID().toString());
         ServerConfig planned = machine.findServer().orElse(settings.validate());
         // The CA does not exist yet, and the checks do not depend on its hash.
@@ -52,7 +58,7 @@ public final class Init {
     private JoinCommands install(ServerSettings settings, Optional<Duration> tokenLifetime)
             throws IOException, InterruptedException {
         if (machine.findServer().isEmpty()) {
-            createSecrets();
+            createSecrets(settings);
             machine.configureServer(spec, settings, List.of());
         }
         ServerConfig server = machine.findServer().orElseThrow();
@@ -88,7 +94,7 @@ public final class Init {
     }
 
     /** A killed run may have left half a CA. Nothing has used it if there is no data. */
-    private void createSecrets() throws IOException {
+    private void createSecrets(ServerSettings settings) throws IOException {
         MachineFiles files = machine.files();
         if (MachineFiles.hasContent(files.store())) {
             throw new ConfigException(
@@ -98,7 +104,12 @@ public final class Init {
                             + " has data; restore the file");
         }
         MachineFiles.delete(files.pki());
-        ClusterPki.openOrCreate(files.pki(), machine.now()).issueServer(spec.name(), List.of());
+        if (restore.isPresent()) {
+            restore.get().apply(settings.validate());
+            machine.report(restore.get().describe());
+        } else {
+            ClusterPki.openOrCreate(files.pki(), machine.now()).issueServer(spec.name(), List.of());
+        }
     }
 
     private Optional<AgentEnv> agent(ServerConfig server, CaHash caHash) {

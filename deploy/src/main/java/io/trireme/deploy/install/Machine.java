@@ -182,6 +182,20 @@ public final class Machine implements AutoCloseable {
         MachineFiles.write(files.serverConfig(), settings.text());
     }
 
+    /** Restarts the server and waits until it is ready, then restarts the agent if there is one. */
+    public void restart() throws IOException, InterruptedException {
+        ServerConfig server = findServer().orElseThrow();
+        services.restart(Service.SERVER);
+        waiter.watch(Service.SERVER);
+        try (var admin = adminOf(server)) {
+            awaitServer(server, admin);
+        }
+        if (Files.exists(files.agentEnv())) {
+            services.restart(Service.AGENT);
+            report("Restarted the agent.");
+        }
+    }
+
     void start(Service service) throws IOException, InterruptedException {
         services.start(service);
         waiter.watch(service);

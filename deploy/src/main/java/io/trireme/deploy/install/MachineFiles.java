@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.deploy.pki.DurableFile;
 import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.deploy.pki.RecoveryKey;
 
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -27,6 +28,18 @@ public record MachineFiles(Path root) {
 
     public Path adminKubeconfig() {
         return etc().resolve("admin.kubeconfig");
+    }
+
+    public Path recoveryKey() {
+        return RecoveryKey.file(pki());
+    }
+
+    /** Whether a file is the configuration of a server that {@code init} or {@code join} set up. */
+    public boolean isInstalledServer(Path file) throws IOException {
+        return Files.exists(installRecord())
+                && Files.exists(serverConfig())
+                && Files.exists(file)
+                && Files.isSameFile(file, serverConfig());
     }
 
     Path etc() {

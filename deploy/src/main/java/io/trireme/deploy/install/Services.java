@@ -7,6 +7,9 @@ interface Services {
     /** Starts a service unless it runs. Its configuration files must exist. */
     void start(Service service) throws IOException, InterruptedException;
 
+    /** Stops a service that {@link #start} has set up, if it runs, and starts it. */
+    void restart(Service service) throws IOException, InterruptedException;
+
     boolean isRunning(Service service) throws IOException, InterruptedException;
 
     /** Stops a service gracefully, and undoes {@link #start}. It need not be running. */

@@ -40,6 +40,11 @@ final class SystemdServices implements Services {
         run("systemctl", "enable", "--now", service.unit());
     }
 
+    @Override
+    public void restart(Service service) throws IOException, InterruptedException {
+        run("systemctl", "restart", service.unit());
+    }
+
     private void installUnit(Service service) throws IOException {
         if (hasUnit(service)) {
             return;
@@ -76,6 +81,10 @@ final class SystemdServices implements Services {
                     USER);
         }
         run("chown", "--recursive", USER + ":" + USER, files.pki().toString());
+        // Root creates the data directory of a restore.
+        if (Files.exists(files.store())) {
+            run("chown", "--recursive", USER + ":" + USER, files.store().toString());
+        }
         run("chgrp", USER, files.etc().toString(), files.serverConfig().toString());
         Files.setPosixFilePermissions(files.etc(), PosixFilePermissions.fromString("rwxr-x---"));
         Files.setPosixFilePermissions(
