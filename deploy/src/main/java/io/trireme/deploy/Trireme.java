@@ -22,6 +22,7 @@ import io.trireme.deploy.command.TokenCommand;
 import io.trireme.deploy.command.UpCommand;
 import io.trireme.deploy.command.UpgradeCommand;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.Values;
 
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
@@ -31,6 +32,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
+
+import java.nio.file.Path;
 
 /** The command line. A wrong use or configuration ends with one sentence and a code of its own. */
 @Command(
@@ -105,7 +108,8 @@ public final class Trireme implements Runnable {
     }
 
     private static CommandLine reportingErrors(CommandLine root) {
-        return root.setParameterExceptionHandler((exception, _) -> wrongUse(exception))
+        return root.registerConverter(Path.class, Values::path)
+                .setParameterExceptionHandler((exception, _) -> wrongUse(exception))
                 .setExecutionExceptionHandler(
                         (exception, commandLine, _) -> {
                             String why = ErrorMessages.of(exception);

@@ -1,6 +1,7 @@
 package io.trireme.api.codec;
 
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.api.text.TextFiles;
 
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -61,8 +62,10 @@ public final class YamlTrees {
      *     expected key}
      */
     public static ParsedTree parse(byte[] body) {
-        String text = new String(body, StandardCharsets.UTF_8);
-        YamlTrees trees = new YamlTrees(text.startsWith("\ufeff") ? text.substring(1) : text);
+        // Kubernetes recognizes UTF-16 only by its byte order mark.
+        boolean unmarked = body.length > 1 && (body[0] == 0 || body[1] == 0);
+        String text = unmarked ? new String(body, StandardCharsets.UTF_8) : TextFiles.decode(body);
+        YamlTrees trees = new YamlTrees(YamlTabs.toSpaces(text));
         try {
             return trees.document();
         } catch (MarkedYAMLException refused) {

@@ -1,9 +1,8 @@
 package io.trireme.api.pem;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import io.trireme.api.text.TextFiles;
 
 import java.io.ByteArrayInputStream;
-import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -17,6 +16,7 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,6 +32,9 @@ public final class Pem {
 
     /** DER of the algorithm identifier for RSA: the OID 1.2.840.113549.1.1.1 and NULL. */
     private static final String RSA_ALGORITHM = "300d06092a864886f70d0101010500";
+
+    /** DER of the OID 1.2.840.10045.2.1. */
+    private static final String EC_OID = "06072a8648ce3d0201";
 
     private static final String NO_CERTIFICATE = "no readable certificate";
     private static final String NO_KEY =
@@ -66,7 +69,7 @@ public final class Pem {
     }
 
     /**
-     * The first private key: PKCS #8 of EC, RSA or Ed25519, or PKCS #1 of RSA.
+     * The first private key: PKCS #8 of EC, RSA or Ed25519, PKCS #1 of RSA, or SEC 1 of EC.
      *
      * @throws IllegalArgumentException when there is none that can be read
      */
@@ -77,21 +80,25 @@ public final class Pem {
                     return pkcs8(decode(block.group(2), NO_KEY));
                 }
                 case "RSA PRIVATE KEY" -> {
-                    return pkcs8(wrapRsa(decode(block.group(2), NO_KEY)));
+                    return pkcs8(
+                            wrap(
+                                    HexFormat.of().parseHex(RSA_ALGORITHM),
+                                    decode(block.group(2), NO_KEY)));
                 }
-                case "EC PRIVATE KEY", "ENCRYPTED PRIVATE KEY" ->
-                        throw new IllegalArgumentException(
-                                "a private key in the form "
-                                        + block.group(1)
-                                        + ", convert it: openssl pkcs8 -topk8 -nocrypt");
+                case "EC PRIVATE KEY" -> {
+                    return pkcs8(wrapEc(decode(block.group(2), NO_KEY)));
+                }
                 default -> {} // Parameters, certificates.
             }
         }
-        throw new IllegalArgumentException("no private key in PEM");
+        throw new IllegalArgumentException(
+                TextFiles.decode(pem).contains("ENCRYPTED")
+                        ? "an encrypted private key; decrypt it with: openssl pkey"
+                        : "no private key in PEM");
     }
 
     /**
-     * All public keys (SubjectPublicKeyInfo of EC, RSA or Ed25519), in order.
+     * All public keys (SubjectPublicKeyInfo of EC, RSA or Ed25519, or PKCS #1 of RSA), in order.
      *
      * @throws IllegalArgumentException when there is none or one is unreadable
      */
@@ -100,6 +107,16 @@ public final class Pem {
         for (var block = blocks(pem); block.find(); ) {
             if (block.group(1).equals("PUBLIC KEY")) {
                 keys.add(publicKey(decode(block.group(2), NO_PUBLIC_KEY)));
+            } else if (block.group(1).equals("RSA PUBLIC KEY")) {
+                byte[] bits =
+                        tagged(
+                                DerReader.BIT_STRING,
+                                concat(new byte[1], decode(block.group(2), NO_PUBLIC_KEY)));
+                keys.add(
+                        publicKey(
+                                tagged(
+                                        DerReader.SEQUENCE,
+                                        concat(HexFormat.of().parseHex(RSA_ALGORITHM), bits))));
             }
         }
         if (keys.isEmpty()) {
@@ -136,11 +153,25 @@ public final class Pem {
         throw new IllegalArgumentException(NO_KEY);
     }
 
-    /** PKCS #8 is PKCS #1 with the version and the algorithm around it. */
-    private static byte[] wrapRsa(byte[] pkcs1) {
+    /** PKCS #8 is a key of PKCS #1 or SEC 1, preceded by a version and the algorithm. */
+    private static byte[] wrap(byte[] algorithm, byte[] key) {
         byte[] version = {2, 1, 0};
-        byte[] algorithm = new BigInteger(RSA_ALGORITHM, 16).toByteArray();
-        return tagged(0x30, concat(version, concat(algorithm, tagged(0x04, pkcs1))));
+        return tagged(DerReader.SEQUENCE, concat(version, concat(algorithm, tagged(0x04, key))));
+    }
+
+    /** The third field of a SEC 1 key names its curve (RFC 5915). */
+    private static byte[] wrapEc(byte[] sec1) {
+        try {
+            var fields = new DerReader(sec1).next(DerReader.SEQUENCE).inside();
+            fields.next();
+            fields.next();
+            byte[] curve = fields.next(DerReader.CONTEXT_0).bytes();
+            return wrap(
+                    tagged(DerReader.SEQUENCE, concat(HexFormat.of().parseHex(EC_OID), curve)),
+                    sec1);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(NO_KEY, e);
+        }
     }
 
     private static byte[] tagged(int tag, byte[] content) {
@@ -161,7 +192,7 @@ public final class Pem {
     }
 
     private static Matcher blocks(byte[] pem) {
-        return BLOCK.matcher(new String(pem, US_ASCII));
+        return BLOCK.matcher(TextFiles.decode(pem));
     }
 
     private static byte[] decode(String base64, String refusal) {

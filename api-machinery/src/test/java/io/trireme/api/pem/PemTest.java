@@ -9,9 +9,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.nio.charset.Charset;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.interfaces.ECPrivateKey;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -85,6 +87,43 @@ final class PemTest {
         assertEquals(key, Pem.privateKey(bytes(A + block("PRIVATE KEY", key.getEncoded()))));
     }
 
+    @ParameterizedTest
+    @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void byteOrderMarkAndUtf16AreRead(String charset) {
+        assertEquals(
+                Pem.certificates(bytes(A)),
+                Pem.certificates(("\ufeff" + A).getBytes(Charset.forName(charset))));
+    }
+
+    /** As {@code openssl ecparam -genkey} writes it: the curve's name, then the key. */
+    @Test
+    void ecKeyIsReadFromSec1() {
+        String curve = "06082a8648ce3d030107";
+        String secret = "11".repeat(32);
+        var hex = HexFormat.of();
+        String text =
+                block("EC PARAMETERS", hex.parseHex(curve))
+                        + block(
+                                "EC PRIVATE KEY",
+                                hex.parseHex("30310201010420" + secret + "a00a" + curve));
+
+        var key = (ECPrivateKey) Pem.privateKey(bytes(text));
+
+        assertEquals(secret, key.getS().toString(16));
+        assertEquals(256, key.getParams().getOrder().bitLength());
+    }
+
+    /** SubjectPublicKeyInfo of RSA has 24 bytes before PKCS #1. */
+    @Test
+    void rsaPublicKeyIsReadFromPkcs1() throws Exception {
+        var generator = KeyPairGenerator.getInstance("RSA");
+        generator.initialize(2048);
+        var key = generator.generateKeyPair().getPublic();
+        byte[] pkcs1 = Arrays.copyOfRange(key.getEncoded(), 24, key.getEncoded().length);
+
+        assertEquals(List.of(key), Pem.publicKeys(bytes(block("RSA PUBLIC KEY", pkcs1))));
+    }
+
     /** PKCS #8 of RSA has 26 bytes before PKCS #1: lengths, version, algorithm. */
     @ParameterizedTest
     @CsvSource({"1024", "2048", "4096"})
@@ -106,8 +145,9 @@ final class PemTest {
                 "-----BEGIN PRIVATE KEY-----A-----END PRIVATE KEY-----"
                         + "|no readable private key of EC, RSA, Ed25519",
                 "-----BEGIN EC PRIVATE KEY-----AAAA-----END EC PRIVATE KEY-----"
-                        + "|a private key in the form EC PRIVATE KEY, convert it: openssl pkcs8"
-                        + " -topk8 -nocrypt",
+                        + "|no readable private key of EC, RSA, Ed25519",
+                "-----BEGIN ENCRYPTED PRIVATE KEY-----AAAA-----END ENCRYPTED PRIVATE KEY-----"
+                        + "|an encrypted private key; decrypt it with: openssl pkey",
                 "-----BEGIN PRIVATE KEY-----AAAA|no private key in PEM",
             })
     void badKeyIsRefusedInWords(String text, String why) {

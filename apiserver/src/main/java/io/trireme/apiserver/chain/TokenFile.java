@@ -2,10 +2,13 @@ package io.trireme.apiserver.chain;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.text.TextFiles;
 import io.trireme.apiserver.User;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -17,12 +20,18 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Bearer tokens from a file of lines {@code token,user,uid,"group1,group2"}; the groups may be
  * absent. Tokens are kept as digests, so that finding one takes as long whatever was sent.
+ *
+ * <p>A duplicate token and unquoted groups are read as Kubernetes reads them, with a warning. An
+ * error would stop a server in an upgrade, and another reading would change a user's permissions.
  */
 public final class TokenFile {
+    private static final Logger log = LoggerFactory.getLogger(TokenFile.class);
+
     private final Map<String, User> usersByDigest;
 
     private TokenFile(Map<String, User> usersByDigest) {
@@ -38,35 +47,60 @@ public final class TokenFile {
      * @throws IOException unreadable, or a line is wrong; the message names the line, never a token
      */
     public static TokenFile read(Path file) throws IOException {
-        return parse(Files.readAllLines(file, UTF_8));
+        return parse(
+                TextFiles.read(file).lines().toList(),
+                problem ->
+                        log.atWarn()
+                                .addKeyValue("file", file)
+                                .addKeyValue("problem", problem)
+                                .log("token file has a questionable line"));
     }
 
-    static TokenFile parse(List<String> lines) throws IOException {
+    static TokenFile parse(List<String> lines, Consumer<String> warnings) throws IOException {
         var users = new HashMap<String, User>();
-        for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i).strip();
-            if (line.isEmpty() || line.startsWith("#")) {
+        var lineByDigest = new HashMap<String, Integer>();
+        for (int number = 1; number <= lines.size(); number++) {
+            String line = lines.get(number - 1).strip();
+            var columns = columns(line);
+            if (line.startsWith("#") || columns.stream().allMatch(String::isEmpty)) {
                 continue;
             }
-            var columns = columns(line);
             if (columns.size() < 3 || columns.get(0).isEmpty() || columns.get(1).isEmpty()) {
                 throw new IOException(
                         "line "
-                                + (i + 1)
+                                + number
                                 + " of the token file must be token,user,uid[,\"group1,group2\"]");
             }
-            var groups =
-                    columns.size() < 4
-                            ? List.<String>of()
-                            : Arrays.stream(columns.get(3).split(",", -1))
-                                    .map(String::strip)
-                                    .filter(group -> !group.isEmpty())
-                                    .toList();
-            users.put(
-                    digest(columns.get(0)),
-                    new User(columns.get(1), columns.get(2), groups, Collections.emptySortedMap()));
+            // A spreadsheet's header must not make the word "token" a credential.
+            if (columns.get(0).equalsIgnoreCase("token")
+                    && columns.get(1).matches("(?i)user[ _-]?(name)?|name")) {
+                warnings.accept("line %d is a header and is ignored".formatted(number));
+                continue;
+            }
+            if (columns.stream().skip(4).anyMatch(column -> !column.isEmpty())) {
+                warnings.accept(
+                        "line %d has more than four columns, so only its first group is used; quote the groups: \"group1,group2\""
+                                .formatted(number));
+            }
+            String digest = digest(columns.get(0));
+            Integer earlier = lineByDigest.put(digest, number);
+            if (earlier != null) {
+                warnings.accept(
+                        "line %d repeats the token of line %d, which is ignored"
+                                .formatted(number, earlier));
+            }
+            users.put(digest, user(columns));
         }
         return new TokenFile(users);
+    }
+
+    private static User user(List<String> columns) {
+        var groups =
+                Arrays.stream((columns.size() < 4 ? "" : columns.get(3)).split(",", -1))
+                        .map(String::strip)
+                        .filter(group -> !group.isEmpty())
+                        .toList();
+        return new User(columns.get(1), columns.get(2), groups, Collections.emptySortedMap());
     }
 
     /** CSV: a quoted column may hold commas, and two quotes for one. */

@@ -1,11 +1,11 @@
 package io.trireme.deploy.command;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.fabric8.kubernetes.api.model.Taint;
 import io.trireme.api.names.IpAddress;
+import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.DefaultRoute;
+import io.trireme.deploy.config.Values;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfigException;
 import io.trireme.node.agent.BootstrapToken;
@@ -192,8 +192,7 @@ final class AgentOptions {
         }
         return () -> {
             try {
-                return Optional.of(
-                        BootstrapToken.parse(new String(Files.readAllBytes(tokenFile), UTF_8)));
+                return Optional.of(BootstrapToken.parse(TextFiles.read(tokenFile)));
             } catch (NoSuchFileException e) {
                 throw new AgentConfigException(
                         "the node has no valid certificate, and the token file "
@@ -251,10 +250,10 @@ final class AgentOptions {
         if (resolvConf.isEmpty()) {
             return Optional.empty();
         }
-        if (!Files.isReadable(Path.of(resolvConf))) {
+        if (!Files.isReadable(Values.path(resolvConf))) {
             throw invalid("--resolv-conf", resolvConf, "a readable file");
         }
-        return Optional.of(Path.of(resolvConf).toAbsolutePath());
+        return Optional.of(Values.path(resolvConf).toAbsolutePath());
     }
 
     private static Taint taint(String text) {

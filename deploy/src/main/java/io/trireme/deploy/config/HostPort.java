@@ -4,9 +4,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** A host and a port as people write them: {@code 127.0.0.1:6443}, {@code [::1]:6443}. */
+/**
+ * A host and a port as people write them: {@code 127.0.0.1:6443}, {@code [::1]:6443}, {@code
+ * https://a:6443}.
+ */
 public record HostPort(String host, int port) {
-    public static Optional<HostPort> parse(String text) {
+    public static Optional<HostPort> parse(String written) {
+        String text = written.strip().replaceFirst("(?i)^https://([^/]*)/?$", "$1");
         int colon = text.lastIndexOf(':');
         if (colon <= 0) {
             return Optional.empty();

@@ -235,7 +235,7 @@ public record ServerConfig(
                         BackupSettings.load(settings),
                         OutgoingSettings.load(settings),
                         EtcdDoor.load(settings),
-                        settings.findText("token-file").map(Path::of),
+                        settings.findPath("token-file"),
                         TokenSettings.load(settings),
                         serviceCidr,
                         NetworkSettings.load(settings, List.of(serviceCidr.split(",", -1))),

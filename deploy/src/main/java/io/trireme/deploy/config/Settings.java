@@ -1,5 +1,8 @@
 package io.trireme.deploy.config;
 
+import io.trireme.api.codec.YamlTabs;
+import io.trireme.api.text.TextFiles;
+
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -21,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The keys of a YAML configuration file, overridden by {@code --key=value} arguments. Every key is
@@ -28,7 +32,6 @@ import java.util.stream.Collectors;
  */
 public final class Settings {
     private static final int FILE_SIZE_MAX_BYTES = 1 << 20;
-    private static final Pattern BYTES = Pattern.compile("([0-9]{1,18})(|KiB|MiB|GiB)");
 
     private final String source;
     private final SortedMap<String, Object> values = new TreeMap<>();
@@ -63,7 +66,7 @@ public final class Settings {
                 throw new ConfigException(
                         file + " exceeds the 1 MiB limit for a configuration file");
             }
-            text = Files.readString(file);
+            text = TextFiles.read(file);
         } catch (NoSuchFileException e) {
             throw new ConfigException("the configuration " + file + " does not exist", e);
         } catch (IOException e) {
@@ -74,7 +77,7 @@ public final class Settings {
         options.setAllowDuplicateKeys(false);
         Object root;
         try {
-            root = new Yaml(new SafeConstructor(options)).load(text);
+            root = new Yaml(new SafeConstructor(options)).load(YamlTabs.toSpaces(text));
         } catch (YAMLException e) {
             throw new ConfigException(file + " is not YAML: " + e.getMessage());
         }
@@ -134,7 +137,11 @@ public final class Settings {
     }
 
     public Path requirePath(String key) {
-        return Path.of(requireText(key));
+        return Values.path(requireText(key));
+    }
+
+    public Optional<Path> findPath(String key) {
+        return findText(key).map(Values::path);
     }
 
     public int number(String key, int preset, int min, int max) {
@@ -201,31 +208,25 @@ public final class Settings {
         throw wrong(key, "must be a whole number from " + min + " to " + max);
     }
 
-    /** Bytes such as {@code 2147483648}, {@code 512MiB} or {@code 2GiB}. */
+    /** Bytes such as {@code 2147483648}, {@code 512MiB}, {@code 2Gi} or {@code 2G}. */
     public long bytes(String key, long preset, long min, long max) {
         Optional<String> text = findText(key);
         if (text.isEmpty()) {
             return preset;
         }
-        var match = BYTES.matcher(text.get());
-        if (match.matches()) {
-            long amount = Long.parseLong(match.group(1));
-            int shift =
-                    switch (match.group(2)) {
-                        case "KiB" -> 10;
-                        case "MiB" -> 20;
-                        case "GiB" -> 30;
-                        default -> 0;
-                    };
-            // Compared before it is shifted, which may overflow.
-            if (amount <= max >> shift && amount << shift >= min) {
-                return amount << shift;
-            }
-        }
-        throw wrong(key, "must be bytes such as 512MiB or 2GiB, from %d to %d".formatted(min, max));
+        return Values.findBytes(text.get())
+                .filter(bytes -> bytes.compareTo(BigDecimal.valueOf(min)) >= 0)
+                .filter(bytes -> bytes.compareTo(BigDecimal.valueOf(max)) <= 0)
+                .orElseThrow(
+                        () ->
+                                wrong(
+                                        key,
+                                        "must be bytes such as 512MiB or 2GiB, from %d to %d"
+                                                .formatted(min, max)))
+                .longValue();
     }
 
-    /** A duration such as {@code 500ms}, {@code 5s}, {@code 2m} or {@code 1h}. */
+    /** A duration such as {@code 500ms}, {@code 5s}, {@code 1m30s} or {@code 1h}. */
     public Duration duration(String key, Duration preset) {
         return findText(key).map(text -> parseDuration(key, text)).orElse(preset);
     }
@@ -275,7 +276,7 @@ public final class Settings {
         return switch (values.get(key)) {
             case null -> List.of();
             case List<?> list -> list.stream().map(String::valueOf).toList();
-            case String text -> List.of(text.split(","));
+            case String text -> Stream.of(text.split(",")).map(String::strip).toList();
             default -> throw wrong(key, "must be a list");
         };
     }
@@ -306,17 +307,8 @@ public final class Settings {
     }
 
     private Duration parseDuration(String key, String text) {
-        var match = java.util.regex.Pattern.compile("([0-9]{1,9})(ms|s|m|h)").matcher(text);
-        if (!match.matches()) {
-            throw wrong(key, "must be a duration such as 500ms, 5s or 2m");
-        }
-        long amount = Long.parseLong(match.group(1));
-        return switch (match.group(2)) {
-            case "ms" -> Duration.ofMillis(amount);
-            case "s" -> Duration.ofSeconds(amount);
-            case "m" -> Duration.ofMinutes(amount);
-            default -> Duration.ofHours(amount);
-        };
+        return Values.findDuration(text)
+                .orElseThrow(() -> wrong(key, "must be a duration such as 500ms, 5s or 2m"));
     }
 
     private ConfigException wrong(String key, String why) {

@@ -1,8 +1,7 @@
 package io.trireme.node.dns;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.netty.channel.EventLoop;
+import io.trireme.api.text.TextFiles;
 import io.trireme.client.retry.Backoff;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.Commands;
@@ -144,7 +143,7 @@ public final class ClusterDns implements AutoCloseable {
         if (config.upstreamResolvConf().isEmpty()) {
             return;
         }
-        String text = new String(Files.readAllBytes(config.upstreamResolvConf().get()), UTF_8);
+        String text = TextFiles.decode(Files.readAllBytes(config.upstreamResolvConf().get()));
         if (!resolvConf.equals(Optional.of(text))) {
             resolvConf = Optional.of(text);
             List<InetAddress> servers = ResolvConf.upstreams(text, config.address());
