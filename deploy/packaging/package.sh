@@ -59,8 +59,8 @@ add_caches() {
   local tree=$1
   "$tree/runtime/bin/java" -Xshare:dump -XX:+UseCompactObjectHeaders >/dev/null
   "$root/build/train" "$tree/bin/trireme" "$tree/lib/aot" "$out/package-caches.log"
-  # Only local clusters run these two, and they would take the tarball past its size limit.
-  rm -f "$tree"/lib/aot/{balancer,hollow-nodes}.aot
+  # A cache adds at least 10 MiB to the tarball, which has room only for the server's.
+  rm -f "$tree"/lib/aot/{balancer,command,hollow-nodes}.aot
 }
 
 write_tar() {

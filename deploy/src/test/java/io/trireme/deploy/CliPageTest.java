@@ -36,7 +36,7 @@ final class CliPageTest {
             Pattern.compile("(?m)^ {4}[^#`\n]*?\\./trireme ([^#|>&;)\n]+)");
 
     /** The launcher script runs these itself. */
-    private static final Set<String> SCRIPT_COMMANDS = Set.of("build", "test");
+    private static final Set<String> SCRIPT_COMMANDS = Set.of("build", "package", "test");
 
     @Test
     void pageShowsEveryCommandAndOption() throws IOException {
