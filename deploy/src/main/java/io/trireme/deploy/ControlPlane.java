@@ -2,6 +2,7 @@ package io.trireme.deploy;
 
 import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.schema.SchemaCatalog;
+import io.trireme.api.text.TextFiles;
 import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.http.HttpServerConfig;
@@ -222,7 +223,8 @@ public final class ControlPlane implements AutoCloseable {
         return config.controllers()
                 .applyTo(
                         ControllerManagerConfig.of(
-                                config.name(), Files.readString(config.clientCa())))
+                                config.name(),
+                                TextFiles.decode(Files.readAllBytes(config.clientCa()))))
                 .withNetwork(config.network())
                 .withKeys(
                         new ClusterKeys(

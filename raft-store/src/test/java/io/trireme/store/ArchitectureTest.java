@@ -117,9 +117,17 @@ class ArchitectureTest {
                     .resideInAnyPackage(
                             "io.grpc..",
                             "io.netty..",
-                            "org.bouncycastle..",
                             "com.google.protobuf..",
                             "io.trireme.store.etcd..");
+
+    @ArchTest
+    static final ArchRule bouncyCastleIsOnlyForPasswordsAndKeyFiles =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages("io.trireme.store.etcd", "io.trireme.store.tls")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("org.bouncycastle..");
 
     @ArchTest
     static final ArchRule onlyTheRatisPackageImportsRatisAndRocksDb =

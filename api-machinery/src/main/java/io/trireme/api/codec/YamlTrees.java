@@ -75,13 +75,9 @@ public final class YamlTrees {
         }
     }
 
-    /** As {@link #parse}, and also UTF-16 with a byte order mark, which Windows tools write. */
+    /** As {@link #parse}, and also UTF-16 without a byte order mark. */
     public static ParsedTree parseFile(byte[] file) {
-        int mark = file.length < 2 ? 0 : (file[0] & 0xff) << 8 | (file[1] & 0xff);
-        return parse(
-                mark == 0xfeff || mark == 0xfffe
-                        ? new String(file, StandardCharsets.UTF_16).getBytes(StandardCharsets.UTF_8)
-                        : file);
+        return parse(TextFiles.decode(file).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Duplicate keys as one refusal. */

@@ -3,6 +3,7 @@ package io.trireme.apiserver.server;
 import io.trireme.api.GroupResource;
 import io.trireme.api.pem.Pem;
 import io.trireme.api.resource.ResourceDefinition;
+import io.trireme.api.text.TextFiles;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.FromCatalog;
@@ -190,7 +191,7 @@ public final class ApiServer implements AutoCloseable {
 
     private static String text(String what, Path file) {
         try {
-            return Files.readString(file);
+            return TextFiles.decode(Files.readAllBytes(file));
         } catch (IOException e) {
             throw unusable(what, file, e);
         }

@@ -1,10 +1,12 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.pki.ClusterPki.ClientFiles;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -88,6 +90,9 @@ final class Kubeconfig {
     }
 
     private static String base64(Path file) throws IOException {
-        return Base64.getEncoder().encodeToString(Files.readAllBytes(file));
+        return Base64.getEncoder()
+                .encodeToString(
+                        TextFiles.decode(Files.readAllBytes(file))
+                                .getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -21,7 +21,6 @@ public record SchedulerSettings(boolean enabled, Optional<Path> file) {
 
     static SchedulerSettings load(Settings settings) {
         return new SchedulerSettings(
-                !settings.flag("disable-scheduler"),
-                settings.findText("scheduler-config").map(Path::of));
+                !settings.flag("disable-scheduler"), settings.findPath("scheduler-config"));
     }
 }

@@ -179,7 +179,7 @@ final class ServerConfigTest {
         assertEquals(
                 8_589_934_592L,
                 load(GOOD + "quota-backend-bytes: 8589934592").space().quotaBytes());
-        for (String wrong : List.of("0", "-1", "2GB", "15MiB", "2000000GiB", "all")) {
+        for (String wrong : List.of("0", "-1", "2g", "15MiB", "2000000GiB", "all")) {
             assertTrue(
                     refusal(GOOD, "--quota-backend-bytes=" + wrong)
                             .contains(

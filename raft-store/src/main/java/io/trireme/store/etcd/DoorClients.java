@@ -5,6 +5,7 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.trireme.store.tls.PemStreams;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -23,8 +24,9 @@ final class DoorClients {
         return NettyChannelBuilder.forAddress(door)
                 .sslContext(
                         GrpcSslContexts.forClient()
-                                .trustManager(tls.authority().toFile())
-                                .keyManager(tls.certificate().toFile(), tls.key().toFile())
+                                .trustManager(PemStreams.of(tls.authority()))
+                                .keyManager(
+                                        PemStreams.of(tls.certificate()), PemStreams.of(tls.key()))
                                 .build())
                 .build();
     }

@@ -9,6 +9,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.trireme.store.Store;
+import io.trireme.store.tls.PemStreams;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,8 +112,8 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     private static SslContext sslContext(EtcdTls tls) throws IOException {
-        return GrpcSslContexts.forServer(tls.certificate().toFile(), tls.key().toFile())
-                .trustManager(tls.authority().toFile())
+        return GrpcSslContexts.forServer(PemStreams.of(tls.certificate()), PemStreams.of(tls.key()))
+                .trustManager(PemStreams.of(tls.authority()))
                 .clientAuth(ClientAuth.REQUIRE)
                 .build();
     }

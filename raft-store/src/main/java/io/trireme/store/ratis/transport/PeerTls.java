@@ -1,6 +1,7 @@
 package io.trireme.store.ratis.transport;
 
 import io.trireme.store.ratis.config.StoreTls;
+import io.trireme.store.tls.PemStreams;
 
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
@@ -39,8 +40,9 @@ public final class PeerTls {
             return new PeerTls(
                     sockets(
                             SslContextBuilder.forServer(
-                                            files.certificate().toFile(), files.key().toFile())
-                                    .trustManager(files.authority().toFile())));
+                                            PemStreams.of(files.certificate()),
+                                            PemStreams.of(files.key()))
+                                    .trustManager(PemStreams.of(files.authority()))));
         } catch (IllegalArgumentException e) {
             throw new SSLException(e.getMessage(), e);
         }
