@@ -2,6 +2,8 @@ package io.trireme.deploy.command;
 
 import io.trireme.store.backup.BackupSummary;
 
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.PrintWriter;
 import java.nio.file.Path;
 
@@ -32,6 +34,20 @@ final class BackupText {
         }
         out.flush();
         return dryRun;
+    }
+
+    /** Adds the field {@code backup} to a command's JSON result. */
+    static void put(ObjectNode result, BackupSummary backup) {
+        result.putObject("backup")
+                .put("clusterId", backup.origin().clusterId())
+                .put("createdAt", backup.origin().createdAt().toString())
+                .put("createdBy", backup.origin().createdBy())
+                .put("confirmedByQuorum", backup.origin().confirmed())
+                .put("revision", backup.revision().value())
+                .put("keys", backup.keys())
+                .put("leases", backup.leases())
+                .put("sizeBytes", backup.sizeBytes())
+                .put("sha256", backup.sha256());
     }
 
     static void line(PrintWriter out, String what, String how) {

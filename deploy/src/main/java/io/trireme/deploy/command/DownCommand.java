@@ -9,6 +9,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.util.concurrent.Callable;
 
@@ -20,6 +22,7 @@ import java.util.concurrent.Callable;
 public final class DownCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private ClusterOptions options;
+    @Mixin private JsonReport report;
 
     @Option(
             names = "--delete",
@@ -29,6 +32,10 @@ public final class DownCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        return report.of(this::run);
+    }
+
+    private int run(ObjectNode result) throws IOException, InterruptedException {
         var place = options.place();
         LocalCluster.require(place);
         try (var _ = LocalCluster.lock(place.folder())) {
@@ -43,6 +50,7 @@ public final class DownCommand implements Callable<Integer> {
                 line(cluster.folder() + " deleted");
             }
         }
+        result.put("directory", place.folder().toString()).put("deleted", delete);
         return 0;
     }
 

@@ -10,6 +10,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import tools.jackson.databind.node.JsonNodeFactory;
+
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -36,7 +38,8 @@ public final class ImageCommand implements Runnable {
                             paramLabel = "FILE",
                             description =
                                     "a tar file from docker save or podman save, or an OCI archive; may be gzipped")
-                    Path file)
+                    Path file,
+            @Mixin ReportFormat output)
             throws IOException, InterruptedException {
         var cluster = LocalCluster.require(options.place());
         if (!cluster.layout().hasRealNodes()) {
@@ -44,12 +47,20 @@ public final class ImageCommand implements Runnable {
                     "the cluster in %s has hollow nodes, which need no images; real nodes come with: sudo ./trireme up --runtime containerd"
                             .formatted(cluster.folder()));
         }
-        var out = spec.commandLine().getOut();
+        var out = output.isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
         try (var _ = LocalCluster.lock(cluster.folder())) {
             new ContainerdCluster(cluster, (what, how) -> out.println(what + " " + how))
                     .importImages(file);
         } finally {
             out.flush();
+        }
+        if (output.isJson()) {
+            var result =
+                    JsonNodeFactory.instance
+                            .objectNode()
+                            .put("file", file.toAbsolutePath().toString());
+            cluster.layout().nodes().forEach(result.putArray("nodes")::add);
+            spec.commandLine().getOut().println(result.toPrettyString());
         }
     }
 }

@@ -16,6 +16,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -79,6 +81,8 @@ final class RestoreOptions {
             })
     private long bump = RestoredCluster.REVISION_BUMP;
 
+    private BackupSummary verified;
+
     /**
      * Looks at all that does not depend on the backup, for before it is made.
      *
@@ -99,14 +103,15 @@ final class RestoreOptions {
     }
 
     /** Makes what the options ask for, or only says what that would be; the exit code. */
-    int run(Path backup) throws IOException {
-        return run(backup, Optional.empty());
+    int run(Path backup, ObjectNode result) throws IOException {
+        return run(backup, Optional.empty(), result);
     }
 
     /**
-     * As {@link #run(Path)}; with a recovery key, the secrets beside the backup are restored too.
+     * As {@link #run(Path, ObjectNode)}; with a recovery key, the secrets beside the backup are
+     * restored too.
      */
-    int run(Path backup, Optional<Path> recoveryKey) throws IOException {
+    int run(Path backup, Optional<Path> recoveryKey, ObjectNode result) throws IOException {
         requirePossible();
         try {
             if (configuration.isPresent()) {
@@ -114,6 +119,8 @@ final class RestoreOptions {
             } else {
                 restoreCluster(options.place(), backup, recoveryKey);
             }
+            result.put("dryRun", dryRun).put("firstRevision", firstRevision(verified).value());
+            BackupText.put(result, verified);
             return 0;
         } catch (BackupFileException | DataFolderException e) {
             spec.commandLine().getErr().println("trireme: " + e.getMessage());
@@ -224,6 +231,7 @@ final class RestoreOptions {
     private RestoredCluster.Source look(Path backup, Optional<Path> recoveryKey)
             throws IOException {
         BackupSummary summary = BackupReader.verify(backup);
+        verified = summary;
         Revision first = firstRevision(summary);
         BackupText.print(spec.commandLine().getOut(), backup, summary);
         Optional<SealedSecrets> secrets =

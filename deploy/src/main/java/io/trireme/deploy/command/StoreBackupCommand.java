@@ -16,6 +16,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -38,6 +40,8 @@ public final class StoreBackupCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
     @Mixin private RunningCluster cluster;
+    @Mixin private JsonReport report;
+    @Mixin private TimeoutOption timeout;
 
     @Parameters(paramLabel = "FILE", description = "the file to create; it must not exist")
     private Path file;
@@ -49,19 +53,27 @@ public final class StoreBackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        return report.of(this::run);
+    }
+
+    private int run(ObjectNode result) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         try (var made = NewFile.begin(file)) {
             EtcdDoors doors = cluster.doors();
             explain(
                     doors.clusterId(),
                     made.target(),
-                    doors.firstAnswer((door, tls) -> BackupDownload.look(door, tls, LOOK_LIMIT)));
+                    doors.firstAnswer(
+                            (door, tls) ->
+                                    BackupDownload.look(door, tls, timeout.orElse(LOOK_LIMIT))));
+            result.put("dryRun", dryRun).put("file", made.target().toString());
             if (BackupText.ends(out, dryRun)) {
                 return 0;
             }
             BackupSummary summary = doors.firstAnswer((door, tls) -> fetch(door, tls, made));
             out.println();
             BackupText.print(out, made.keep(), summary);
+            BackupText.put(result, summary);
             seal(made.target());
             return 0;
         } catch (BackupFileException e) {
@@ -109,9 +121,9 @@ public final class StoreBackupCommand implements Callable<Integer> {
         }
     }
 
-    private static BackupSummary fetch(InetSocketAddress door, EtcdTls tls, NewFile made)
+    private BackupSummary fetch(InetSocketAddress door, EtcdTls tls, NewFile made)
             throws IOException {
-        made.write(out -> BackupDownload.fetch(door, tls, LIMIT, out));
+        made.write(out -> BackupDownload.fetch(door, tls, timeout.orElse(LIMIT), out));
         return BackupReader.verify(made.part());
     }
 }

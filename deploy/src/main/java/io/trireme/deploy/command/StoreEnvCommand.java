@@ -5,6 +5,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -22,6 +25,9 @@ import java.util.stream.Collectors;
 public final class StoreEnvCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private RunningCluster cluster;
+    @Mixin private ReportFormat output;
+
+    private final ObjectNode variables = JsonNodeFactory.instance.objectNode();
 
     @Override
     public Integer call() throws IOException {
@@ -35,6 +41,15 @@ public final class StoreEnvCommand implements Callable<Integer> {
         export("CACERT", doors.tls().authority());
         export("CERT", doors.tls().certificate());
         export("KEY", doors.tls().key());
+        var out = spec.commandLine().getOut();
+        if (output.isJson()) {
+            out.println(variables.toPrettyString());
+        } else {
+            variables.forEachEntry(
+                    (name, value) ->
+                            out.println(
+                                    "export " + name + "=" + ShellText.quoted(value.asString())));
+        }
         return 0;
     }
 
@@ -43,8 +58,6 @@ public final class StoreEnvCommand implements Callable<Integer> {
     }
 
     private void export(String name, String value) {
-        spec.commandLine()
-                .getOut()
-                .println("export ETCDCTL_" + name + "=" + ShellText.quoted(value));
+        variables.put("ETCDCTL_" + name, value);
     }
 }

@@ -13,6 +13,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -39,6 +41,8 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
     @Mixin private RunningCluster cluster;
+    @Mixin private JsonReport report;
+    @Mixin private TimeoutOption timeout;
 
     @Parameters(
             paramLabel = "NAME",
@@ -53,15 +57,22 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        return report.of(this::run);
+    }
+
+    private int run(ObjectNode result) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         EtcdDoors doors = cluster.doors();
-        List<Standing> standings = doors.answers(within(LOOK_LIMIT, MembersClient::standing));
-        List<Listed> members = doors.firstAnswer(within(LOOK_LIMIT, MembersClient::list));
+        List<Standing> standings =
+                doors.answers(within(timeout.orElse(LOOK_LIMIT), MembersClient::standing));
+        List<Listed> members =
+                doors.firstAnswer(within(timeout.orElse(LOOK_LIMIT), MembersClient::list));
         var move =
                 LeaderMove.plan(
                         members, leader(members, standings), standings, Optional.ofNullable(name));
         String leader = move.leader().member().id();
         String successor = move.successor().member().id();
+        result.put("dryRun", dryRun).put("previousLeader", leader).put("leader", successor);
         if (successor.equals(leader)) {
             out.println(leader + " is already the Raft leader.");
             return 0;
@@ -83,7 +94,7 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
         }
         leading.firstAnswer(
                 within(
-                        LIMIT,
+                        timeout.orElse(LIMIT),
                         client -> {
                             client.moveLeader(move.successor().number());
                             return successor;

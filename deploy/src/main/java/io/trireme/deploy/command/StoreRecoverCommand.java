@@ -15,6 +15,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -37,6 +39,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
     @Mixin private RestoreOptions restore;
+    @Mixin private JsonReport report;
 
     @Parameters(paramLabel = "DATA", description = "the data directory of the surviving server")
     private Path folder;
@@ -57,6 +60,10 @@ public final class StoreRecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        return report.of(this::run);
+    }
+
+    private int run(ObjectNode result) throws IOException {
         if (spec.commandLine().getParseResult().hasMatchedOption("--config")) {
             throw new ConfigException(
                     "all servers of a cluster must be restored from the same file: save"
@@ -78,6 +85,11 @@ public final class StoreRecoverCommand implements Callable<Integer> {
                             content.stateBytes() + content.logBytes(),
                             Files.getFileStore(place).getUsableSpace());
             explain(data, survivor, content, room);
+            result.put("dryRun", restore.isDryRun())
+                    .put("clusterId", survivor.clusterId())
+                    .put("member", survivor.member())
+                    .put("lastIndex", content.lastIndex())
+                    .put("lastTerm", content.lastTerm());
             if (room.shortage().isPresent()) {
                 spec.commandLine().getErr().println("trireme: " + room.shortage().get());
                 return ServerCommand.EXIT_DISK_FULL;
@@ -85,7 +97,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
             if (restore.isDryRun()) {
                 survivor.check(Files.createTempDirectory(place, SCRATCH));
             }
-            return restore.ends() ? 0 : recover(survivor, place);
+            return restore.ends() ? 0 : recover(survivor, place, result);
         } catch (BackupFileException | DataFolderException e) {
             spec.commandLine().getErr().println("trireme: " + e.getMessage());
             return RestoreOptions.EXIT_DAMAGED;
@@ -100,13 +112,14 @@ public final class StoreRecoverCommand implements Callable<Integer> {
         return folder;
     }
 
-    private int recover(SurvivingMember survivor, Path place) throws IOException {
+    private int recover(SurvivingMember survivor, Path place, ObjectNode result)
+            throws IOException {
         if (file == null) {
-            return recover(survivor, place, restore::run);
+            return recover(survivor, place, backup -> restore.run(backup, result));
         }
         // Begun first, so that a place that cannot be written is found before the long work.
         try (var made = NewFile.begin(file)) {
-            return recover(survivor, place, backup -> save(backup, made));
+            return recover(survivor, place, backup -> save(backup, made, result));
         }
     }
 
@@ -134,10 +147,11 @@ public final class StoreRecoverCommand implements Callable<Integer> {
         }
     }
 
-    private int save(Path backup, NewFile made) throws IOException {
+    private int save(Path backup, NewFile made, ObjectNode result) throws IOException {
         made.write(out -> Files.copy(backup, out));
         BackupSummary summary = BackupReader.verify(made.part());
         BackupText.print(spec.commandLine().getOut(), made.keep(), summary);
+        BackupText.put(result.put("file", made.target().toString()), summary);
         return 0;
     }
 

@@ -7,6 +7,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true)
 public final class StoreRestoreCommand implements Callable<Integer> {
     @Mixin private RestoreOptions restore;
+    @Mixin private JsonReport report;
 
     @Parameters(paramLabel = "FILE", description = "a backup")
     private Path file;
@@ -38,10 +41,14 @@ public final class StoreRestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        return report.of(this::run);
+    }
+
+    private int run(ObjectNode result) throws IOException {
         Path backup = file.toAbsolutePath().normalize();
         if (!Files.isRegularFile(backup)) {
             throw new ConfigException("there is no file " + backup);
         }
-        return restore.run(backup, recoveryKey);
+        return restore.run(backup, recoveryKey, result);
     }
 }

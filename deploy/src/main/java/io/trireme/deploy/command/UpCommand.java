@@ -18,6 +18,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -48,6 +50,7 @@ public final class UpCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
     @Mixin private ClusterOptions options;
+    @Mixin private JsonReport report;
 
     @Option(
             names = "--servers",
@@ -112,6 +115,10 @@ public final class UpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        return report.of(this::run);
+    }
+
+    private int run(ObjectNode result) throws IOException, InterruptedException {
         if (servers.isPresent() && !SERVER_COUNTS.contains(servers.get())) {
             throw new ConfigException("--servers must be 1, 3 or 5, not " + servers.get());
         }
@@ -132,6 +139,10 @@ public final class UpCommand implements Callable<Integer> {
             up(out);
         }
         out.flush();
+        var cluster = LocalCluster.require(options.place());
+        result.put("directory", cluster.folder().toString())
+                .put("kubeconfig", cluster.kubeconfig().toString())
+                .put("server", "https://" + cluster.layout().balancer());
         return 0;
     }
 
