@@ -1,19 +1,14 @@
 package io.trireme.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import static java.util.stream.Collectors.toCollection;
-
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ServerConfig;
 
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -24,7 +19,7 @@ final class ConfigurationPageTest {
 
     @Test
     void everyKeyOfTheServerIsDocumented() throws IOException {
-        Set<String> missing = serverKeys();
+        Set<String> missing = Surface.configurationKeys(Path.of(".."));
         missing.removeAll(documentedKeys());
 
         assertEquals(Set.of(), missing, "add a table row for each key to docs/configuration.md");
@@ -33,7 +28,7 @@ final class ConfigurationPageTest {
     @Test
     void everyDocumentedKeyIsReadByTheServer() throws IOException {
         Set<String> unknown = documentedKeys();
-        unknown.removeAll(serverKeys());
+        unknown.removeAll(Surface.configurationKeys(Path.of("..")));
 
         assertEquals(Set.of(), unknown, "docs/configuration.md has keys that no server reads");
     }
@@ -43,18 +38,5 @@ final class ConfigurationPageTest {
                 .results()
                 .map(row -> row.group(1))
                 .collect(toCollection(TreeSet::new));
-    }
-
-    /** The error for an unknown key ends with a list of all keys that were read. */
-    private static Set<String> serverKeys() {
-        var overrides = List.of("--cluster-id=test", "--no-such-key=1");
-        String message =
-                assertThrows(
-                                ConfigException.class,
-                                () ->
-                                        ServerConfig.load(
-                                                Path.of("three-nodes/server.yaml"), overrides))
-                        .getMessage();
-        return new TreeSet<>(List.of(message.replaceFirst(".*known keys are ", "").split(", ")));
     }
 }
