@@ -36,9 +36,11 @@ final class Workload {
 
     private final Model model;
     private final RandomGenerator random;
+    private final boolean raisesVersion;
     private long values;
 
-    Workload(Model model, RandomGenerator random) {
+    Workload(Model model, RandomGenerator random, boolean raisesVersion) {
+        this.raisesVersion = raisesVersion;
         this.model = model;
         this.random = random;
     }
@@ -84,7 +86,7 @@ final class Workload {
                             ? new Command.RaiseAlarm(member())
                             : new Command.DisarmAlarm(member());
             case 9 ->
-                    random.nextInt(8) == 0
+                    raisesVersion && random.nextInt(8) == 0
                             ? new Command.RaiseVersion(
                                     new ClusterVersion(
                                             1 + random.nextInt(ClusterVersion.CURRENT.value())))
