@@ -10,14 +10,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
  * The changes and tasks that wait for the scheduling thread. Changes of one object are merged, so
- * their number is bounded by the number of objects, and informers never wait for a decision.
+ * there is at most one for each object, and informers never wait for a decision.
  */
 final class Inbox {
     record Batch(List<ClusterEvent<?>> changes, List<Runnable> tasks) {}
@@ -27,6 +26,12 @@ final class Inbox {
     private final List<BooleanSupplier> replays = new ArrayList<>();
     private final Map<Key, ClusterEvent<?>> changes = new LinkedHashMap<>();
     private final List<Runnable> tasks = new ArrayList<>();
+
+    /**
+     * Whether the scheduling thread knows any objects. From then on a deletion does not cancel an
+     * addition: a shared informer reports known objects as added whenever it is asked to replay.
+     */
+    private boolean taken;
 
     /** Call it before the scheduling thread starts. */
     <T extends HasMetadata> void watch(Class<T> kind, Informer<T> informer) {
@@ -72,10 +77,13 @@ final class Inbox {
                 key,
                 change,
                 (earlier, _) -> {
-                    Optional<T> before = earlier.before().map(change.kind()::cast);
-                    return before.isEmpty() && change.after().isEmpty()
-                            ? null
-                            : new ClusterEvent<>(change.kind(), before, change.after());
+                    if (change.after().isEmpty()) {
+                        return taken ? change : null;
+                    }
+                    return new ClusterEvent<>(
+                            change.kind(),
+                            earlier.before().map(change.kind()::cast),
+                            change.after());
                 });
         notifyAll();
     }
@@ -96,6 +104,7 @@ final class Inbox {
             changes.clear();
         }
         tasks.clear();
+        taken = true;
         return batch;
     }
 }
