@@ -53,6 +53,10 @@ final class PodStatusWriter {
                                             pod.nominatedNodeName()))
                     .orElseGet(() -> new State("", "", 0, pod.nominatedNodeName()));
         }
+
+        State nominating(String node) {
+            return new State(reason, message, generation, node);
+        }
     }
 
     /** One pod's status. The writer's monitor guards the fields. */
@@ -87,6 +91,10 @@ final class PodStatusWriter {
     synchronized void report(Outcome.Failure failure) {
         PodInfo pod = failure.pod();
         Entry entry = entries.computeIfAbsent(pod.key(), _ -> new Entry(pod));
+        // Preemption and other components write the nomination too.
+        if (!pod.nominatedNodeName().equals(failure.nominatedNode())) {
+            entry.written = entry.written.nominating(pod.nominatedNodeName());
+        }
         long now = System.nanoTime();
         if (entry.eventNanos.isEmpty()
                 || now - entry.eventNanos.getAsLong() >= EVENT_PERIOD.toNanos()
@@ -106,9 +114,7 @@ final class PodStatusWriter {
 
     synchronized void clearNomination(PodInfo pod) {
         Entry entry = entries.computeIfAbsent(pod.key(), _ -> new Entry(pod));
-        want(
-                entry,
-                new State(entry.wanted.reason, entry.wanted.message, entry.wanted.generation, ""));
+        want(entry, entry.wanted.nominating(""));
     }
 
     synchronized void forget(ObjectKey pod) {

@@ -20,6 +20,8 @@ import io.trireme.api.pod.PodStates;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClientException;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.PatchType;
 import io.trireme.scheduler.SchedulerConfig;
 import io.trireme.scheduler.framework.Extender;
 import io.trireme.scheduler.framework.Extender.Victims;
@@ -181,6 +183,27 @@ class DefaultPreemptionTest {
         eventually(() -> assertEquals(List.of("a1", "a2"), terminating()));
         eventually(() -> assertEquals("", PodInfo.of(cluster.stored("p")).nominatedNodeName()));
         assertEquals("a", cluster.stored("higher").getStatus().getNominatedNodeName());
+    }
+
+    @Test
+    void nominationByAnotherWriterIsClearedIfNoPreemptionHelps() throws InterruptedException {
+        cluster.add(node("a", 1), pod("p", 1, "priority: 10"));
+        addRunning("a1:1:10:0");
+        cluster.start();
+        cluster.awaitOutcome("p", NO_VICTIMS);
+        var pods = cluster.client().resource(Pod.class);
+        var key = ObjectKey.of(cluster.stored("p"));
+
+        pods.patchStatus(
+                key, PatchType.STRATEGIC_MERGE, Map.of("status", Map.of("nominatedNodeName", "a")));
+        pods.update(
+                new PodBuilder(cluster.stored("p"))
+                        .editMetadata()
+                        .addToLabels("retry", "1")
+                        .endMetadata()
+                        .build());
+
+        eventually(() -> assertEquals("", PodInfo.of(cluster.stored("p")).nominatedNodeName()));
     }
 
     /** The successor has a node with cheaper victims, which it may use only if no pod is marked. */
