@@ -195,7 +195,10 @@ final class NodeSelection {
             statuses.put(rejectedNodes.get(i).name(), rejections.get(i));
             plugins.add(rejections.get(i).plugin());
         }
-        return new Diagnosis(nodeCount, statuses, Filters.excluded(restrictedBy), false, plugins);
+        // Without a restriction, the other nodes are those that the search did not reach.
+        Status others =
+                restrictedBy.isEmpty() ? Status.unresolvable() : Filters.excluded(restrictedBy);
+        return new Diagnosis(nodeCount, statuses, others, false, plugins);
     }
 
     /** The first of the nodes with the highest total. */

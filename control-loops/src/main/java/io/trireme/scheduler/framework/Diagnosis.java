@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
  * The reasons why no node fits a pod.
  *
  * @param nodeStatuses the first rejection of each node that was filtered, by node name
- * @param otherNodes the status of all other nodes, which PreFilter excluded
+ * @param otherNodes the status of all other nodes, which PreFilter excluded or the search skipped
  * @param rejectedByPreFilter whether PreFilter rejected the pod, with {@code otherNodes}
  * @param plugins the plugins whose hints decide when the pod is retried
  */

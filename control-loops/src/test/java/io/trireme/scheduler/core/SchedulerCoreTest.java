@@ -8,12 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.scheduler.framework.CycleState;
+import io.trireme.scheduler.framework.Extender;
 import io.trireme.scheduler.framework.Handle;
 import io.trireme.scheduler.framework.NodeInfo;
 import io.trireme.scheduler.framework.Plugin;
 import io.trireme.scheduler.framework.PluginRegistry;
 import io.trireme.scheduler.framework.PodInfo;
+import io.trireme.scheduler.framework.Profile;
 import io.trireme.scheduler.framework.SchedulerPolicy;
 import io.trireme.scheduler.framework.Status;
 
@@ -22,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 
 /** The queue and the scheduling cycle. */
 class SchedulerCoreTest {
@@ -124,6 +129,53 @@ class SchedulerCoreTest {
         assertEquals("n290", scheduler.schedule(pod("p", prefersSmall)));
         assertEquals("n289", scheduler.schedule(pod("q", "nodeSelector: {host: n289}")));
         assertEquals(500, NodeSelection.feasibleNodesToFind(5000, 0));
+    }
+
+    private record Veto() implements Extender {
+        @Override
+        public String name() {
+            return "veto";
+        }
+
+        @Override
+        public boolean isInterested(Pod pod) {
+            return true;
+        }
+
+        @Override
+        public boolean isIgnorable() {
+            return false;
+        }
+
+        @Override
+        public FilterResult filter(Pod pod, List<NodeInfo> nodes) {
+            return new FilterResult(
+                    Set.of(),
+                    nodes.stream()
+                            .collect(
+                                    Collectors.toMap(
+                                            NodeInfo::name,
+                                            _ -> Status.unschedulable("no device"))));
+        }
+    }
+
+    @Test
+    void nodesThatTheSearchSkippedHaveNoReason() throws InterruptedException {
+        PluginRegistry registry = TestCore.registry();
+        var backoff = Duration.ofSeconds(1);
+        var vetoed =
+                new TestCore(
+                        registry,
+                        new SchedulerPolicy(
+                                List.of(registry.defaultProfile(Profile.DEFAULT_NAME)),
+                                List.of(new Veto()),
+                                backoff,
+                                backoff));
+        for (int i = 0; i < 101; i++) {
+            vetoed.put(node("n" + i, "z"));
+        }
+
+        assertEquals("0/101 nodes are available: 100 no device.", vetoed.schedule(pod("p", "")));
     }
 
     private static final class Fragile implements Plugin.Filter, Plugin.Permit {
