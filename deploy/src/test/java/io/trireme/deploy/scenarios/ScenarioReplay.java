@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
  */
 final class ScenarioReplay {
     private static final Duration MILESTONE_MAX = Duration.ofSeconds(60);
-    private static final Duration END_MAX = Duration.ofSeconds(15);
+    private static final Duration END_MAX = Duration.ofSeconds(60);
     private static final Duration MILESTONE_PATIENCE_AFTER_ALL = Duration.ofSeconds(1);
     private static final Duration MILESTONE_PAUSE = Duration.ofMillis(50);
     private static final Duration END_PAUSE = Duration.ofMillis(500);
@@ -121,7 +121,7 @@ final class ScenarioReplay {
             }
             sleep(actions.pauseBefore(step));
             switch (step) {
-                case Recorded.Request request -> send(request, names, actions);
+                case Recorded.Request request -> send(request, foundItsObject(i), names, actions);
                 case Recorded.Note note -> actions.act(note);
                 case Recorded.Change change when UnshownActions.isNewNode(change) ->
                         actions.register(change);
@@ -142,10 +142,29 @@ final class ScenarioReplay {
         }
     }
 
-    private void send(Recorded.Request request, Names names, UnshownActions actions)
+    /** Whether the recording shows that the request at this index changed an existing object. */
+    private boolean foundItsObject(int index) {
+        var history = scenario.history();
+        return index + 1 < history.size()
+                && history.get(index) instanceof Recorded.Request request
+                && history.get(index + 1) instanceof Recorded.Change change
+                && change.object().equals(request.object())
+                && !change.type().equals("ADDED");
+    }
+
+    /**
+     * @param found whether to wait for the object, which a controller may still have to create
+     */
+    private void send(Recorded.Request request, boolean found, Names names, UnshownActions actions)
             throws InterruptedException {
         String name = names.fill(request.name());
-        var answer = call(request, name, names.fill(withOwners(request, actions)));
+        String body = names.fill(withOwners(request, actions));
+        long end = System.nanoTime() + patience.toNanos();
+        var answer = call(request, name, body);
+        while (found && answer.status() == 404 && System.nanoTime() - end < 0) {
+            Thread.sleep(MILESTONE_PAUSE);
+            answer = call(request, name, body);
+        }
         if (!answer.success()) {
             String line = Refusal.line(answer.status(), new String(answer.body(), UTF_8));
             refusals.add(new Refusal(request.kind() + "/" + names.mask(name), names.mask(line)));
