@@ -23,6 +23,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -34,11 +35,13 @@ public final class BuiltInScheduler implements PodEvaluator {
     /** Empty if the scheduler is disabled. */
     private final Optional<SchedulerPolicy> policy;
 
-    private final SchedulerMetrics metrics = new SchedulerMetrics();
+    private final SchedulerMetrics metrics;
     private volatile Optional<Scheduler> running = Optional.empty();
 
     private BuiltInScheduler(Optional<SchedulerPolicy> policy) {
         this.policy = policy;
+        this.metrics =
+                new SchedulerMetrics(policy.map(SchedulerPolicy::profiles).orElse(List.of()));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.trireme.apiserver.metrics.LabelledMetrics.Histogram;
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.scheduler.framework.ExtensionPoint;
+import io.trireme.scheduler.framework.Profile;
 import io.trireme.scheduler.framework.SchedulerObserver;
 import io.trireme.scheduler.framework.Status;
 
@@ -83,7 +84,12 @@ final class SchedulerMetrics implements SchedulerObserver, MetricSource {
                     doubling(1, 7));
     private final LongAdder preemptions = new LongAdder();
 
-    SchedulerMetrics() {
+    SchedulerMetrics(List<Profile> profiles) {
+        for (Profile profile : profiles) {
+            for (Result result : Result.values()) {
+                attempts.initialize(profile.schedulerName(), label(result));
+            }
+        }
         sizesChanged(Sizes.EMPTY);
     }
 

@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.codahale.metrics.MetricRegistry;
+
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.apiserver.metrics.LabelledMetrics;
+import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.SchedulerSettings;
 
@@ -14,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 final class BuiltInSchedulerTest {
@@ -58,6 +63,24 @@ final class BuiltInSchedulerTest {
                 BuiltInScheduler.of(new SchedulerSettings(true, Optional.of(file)))
                         .metrics()
                         .isPresent());
+    }
+
+    @Test
+    void attemptsAreReportedBeforeTheFirst() {
+        var scheduler = BuiltInScheduler.of(new SchedulerSettings(true, Optional.empty()));
+
+        String text =
+                PrometheusText.of(
+                        new LabelledMetrics(),
+                        new MetricRegistry(),
+                        List.of(scheduler.metrics().orElseThrow()));
+
+        for (String result : List.of("scheduled", "unschedulable", "error")) {
+            String sample =
+                    "scheduler_schedule_attempts_total{profile=\"default-scheduler\",result=\"%s\"} 0\n"
+                            .formatted(result);
+            assertTrue(text.contains(sample), text);
+        }
     }
 
     @Test

@@ -50,6 +50,11 @@ public final class LabelledMetrics implements MetricSource {
             this.family = family;
         }
 
+        /** Reports 0 under these labels, so that a rate includes the first increment. */
+        public void initialize(String... values) {
+            family.child(values);
+        }
+
         public void increment(String... values) {
             family.child(values).increment();
         }
