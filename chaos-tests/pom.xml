@@ -15,7 +15,7 @@
     <faults.groups.excluded>chaos,overload,upgrade</faults.groups.excluded>
   </properties>
   <dependencies>
-    <!-- Not for its classes: what `./trireme` runs must be packaged before the tests start it. -->
+    <!-- What `./trireme` runs must be packaged before the tests start it. The install test boots its machines with it. -->
     <dependency><groupId>io.trireme</groupId><artifactId>deploy</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>client</artifactId></dependency>
     <!-- For a leader of the tests' own, a program like any other. -->

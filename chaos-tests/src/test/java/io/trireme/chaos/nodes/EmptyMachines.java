@@ -1,0 +1,147 @@
+package io.trireme.chaos.nodes;
+
+import io.trireme.chaos.cluster.Result;
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.cluster.NodeRuntime;
+import io.trireme.deploy.localnodes.ContainerdCluster;
+import io.trireme.deploy.pki.PrivateFolder;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * Three machines that run containerd and have Trireme's package, but no JDK and no checkout. Each
+ * has its own namespaces, /etc, /run and /var/lib, like the nodes of a local cluster.
+ */
+final class EmptyMachines implements AutoCloseable {
+    static final List<String> NAMES = List.of("node-1", "node-2", "node-3");
+
+    private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
+
+    /** nsenter does not move a process into the machine's cgroups, which a file lists. */
+    private static final String ENTER_CGROUP =
+            "while read -r d; do echo $$ >\"$d/$1/system/cgroup.procs\"; done <\"$0\"; shift; exec \"$@\"";
+
+    private final Path root;
+    private final LocalCluster layout;
+    private final ContainerdCluster machines;
+
+    private EmptyMachines(Path root) throws IOException {
+        this.root = root;
+        Path folder = root.resolve("machines");
+        // The machines can see the launcher's directory.
+        var place =
+                new LocalCluster.Place(
+                        folder,
+                        Optional.empty(),
+                        folder.resolve("kubeconfig"),
+                        home().resolve("trireme"));
+        var shape =
+                new LocalCluster.Shape(
+                        Optional.of(1),
+                        Optional.of(NAMES.size()),
+                        Optional.of(0),
+                        Optional.of(NodeRuntime.containerd),
+                        Optional.empty());
+        this.layout =
+                LocalCluster.openOrCreate(
+                        place, shape, InstantSource.system(), RandomGenerator.getDefault());
+        this.machines = new ContainerdCluster(layout, (_, _) -> {});
+    }
+
+    static EmptyMachines boot() throws IOException, InterruptedException {
+        var machines = new EmptyMachines(Files.createTempDirectory("trireme-install-"));
+        boolean booted = false;
+        try {
+            machines.unpack();
+            machines.machines.startMachinesOnly();
+            for (String name : NAMES) {
+                machines.hide(name, Path.of(System.getProperty("java.home")));
+                machines.hide(name, CHECKOUT);
+            }
+            booted = true;
+            return machines;
+        } finally {
+            if (!booted) {
+                machines.close();
+            }
+        }
+    }
+
+    /**
+     * Unpacks {@code -Dinstall.tarball}. By default it lays out the tarball's files without its AOT
+     * caches, whose training would double the test's time.
+     */
+    private void unpack() throws IOException, InterruptedException {
+        String home = Files.createDirectory(home()).toString();
+        String tarball = System.getProperty("install.tarball");
+        if (tarball == null) {
+            Programs.HOST.output(
+                    CHECKOUT + "/deploy/packaging/package.sh",
+                    CHECKOUT + "/deploy/target/dist",
+                    home,
+                    "tree");
+        } else {
+            Programs.HOST.output("tar", "-xzf", tarball, "--strip-components=1", "-C", home);
+        }
+    }
+
+    private Path home() {
+        return root.resolve("trireme");
+    }
+
+    private void hide(String machine, Path directory) throws IOException, InterruptedException {
+        on(machine)
+                .output(
+                        "sh",
+                        "-c",
+                        "[ ! -d \"$0\" ] || mount -t tmpfs tmpfs \"$0\"",
+                        directory.toString());
+    }
+
+    /**
+     * Runs programs on a machine, with {@code trireme} on the PATH and kubectl as administrator.
+     */
+    Programs on(String machine) throws IOException {
+        return new Programs(
+                List.of(
+                        "sh",
+                        "-c",
+                        ENTER_CGROUP,
+                        layout.folder() + "/run/cgroups",
+                        machine,
+                        "nsenter",
+                        "--all",
+                        "--target=" + layout.processes().find(machine).orElseThrow().pid(),
+                        "env",
+                        "-i",
+                        "HOME=/tmp",
+                        "PATH="
+                                + home().resolve("bin")
+                                + ":/usr/sbin:/sbin:"
+                                + System.getenv("PATH"),
+                        "KUBECONFIG=/etc/trireme/admin.kubeconfig",
+                        "TRIREME_JAVA_OPTIONS=-XX:TieredStopAtLevel=1"));
+    }
+
+    /** Runs a command line as a user would type it. */
+    Result type(String machine, String commandLine) throws IOException, InterruptedException {
+        return on(machine).run("sh", "-c", commandLine);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            machines.stop(_ -> {});
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while stopping the machines", e);
+        }
+        PrivateFolder.delete(root);
+    }
+}

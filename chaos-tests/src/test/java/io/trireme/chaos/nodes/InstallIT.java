@@ -1,0 +1,162 @@
+package io.trireme.chaos.nodes;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.chaos.cluster.Result;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+
+/** The commands of docs/install.md on three empty machines. Each test builds on the one before. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class InstallIT {
+    private static final String FIRST = "node-1";
+    private static final String THIRD = "node-3";
+
+    /** Prints whatever Trireme may have left on a machine. */
+    private static final String LEFTOVERS =
+            """
+            find /etc/trireme /var/lib/trireme* /var/log/trireme /run/trireme-*.pid /etc/cni/net.d/* -maxdepth 0 2>/dev/null
+            cat /proc/[0-9]*/comm 2>/dev/null | grep -E 'java|httpd'
+            ctr --namespace k8s.io containers list --quiet
+            { nft list tables; ip link; cat /proc/self/mounts; } | grep -E 'trireme(0|-vxlan|-network|-proxy|-dns|-agent)'
+            ip route show table all proto 116
+            ip address show dev lo | grep 10.96
+            true
+            """;
+
+    private static EmptyMachines machines;
+    private static String joinServer;
+    private static String joinWorker;
+
+    @BeforeAll
+    static void initAndJoinTwoServersAtOnce() throws Exception {
+        machines = EmptyMachines.boot();
+        long start = System.nanoTime();
+        var printed =
+                succeed(FIRST, "trireme init")
+                        .lines()
+                        .map(String::strip)
+                        .filter(line -> line.startsWith("trireme join "))
+                        .toList();
+        assertEquals(2, printed.size(), printed::toString);
+        joinServer = printed.getFirst();
+        joinWorker = printed.getLast();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var second = threads.submit(() -> succeed("node-2", joinServer));
+            succeed(THIRD, joinServer);
+            assertTrue(second.get().contains("Node node-2 is Ready."), second.get());
+        }
+        System.out.printf("three Ready nodes after %.1f s%n", (System.nanoTime() - start) / 1e9);
+    }
+
+    @AfterAll
+    static void powerOff() throws IOException {
+        if (machines != null) {
+            machines.close();
+        }
+    }
+
+    @Test
+    @Order(1)
+    void everyMachineIsAVoterAndAReadyNode() throws Exception {
+        assertEquals(EmptyMachines.NAMES, voters());
+        assertEquals("node-1=True node-2=True node-3=True", nodes());
+        String status = succeed(FIRST, "trireme status");
+        EmptyMachines.NAMES.forEach(name -> assertTrue(status.contains(name), status));
+    }
+
+    @Test
+    @Order(2)
+    void podOnAServersMachineServesAndItsLogsCanBeRead() throws Exception {
+        succeed(
+                FIRST,
+                """
+                kubectl run web --image=localhost/trireme/busybox:1 --port=80 --expose \
+                --overrides='{"spec":{"nodeName":"node-3","terminationGracePeriodSeconds":1}}' \
+                -- sh -c 'echo hello >/var/www/index.html; echo started; exec httpd -f -h /var/www' &&
+                kubectl wait --for=condition=Ready pod/web --timeout=120s""");
+        String address = succeed(FIRST, "kubectl get service web -o jsonpath={.spec.clusterIP}");
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(
+                        () ->
+                                assertEquals(
+                                        "hello",
+                                        succeed(
+                                                "node-2",
+                                                "timeout 5 busybox wget -qO- http://" + address)));
+        assertEquals("started", succeed(FIRST, "kubectl logs web"));
+        assertEquals("web", succeed("node-2", "kubectl exec web -- hostname"));
+    }
+
+    @Test
+    @Order(3)
+    void nodesServingCertificateIsNotValidForTheApiServerOnItsMachine() throws Exception {
+        String names =
+                succeed(
+                        FIRST,
+                        "openssl x509 -noout -ext subjectAltName -in /var/lib/trireme-agent/agent/kubelet-serving.pem");
+        assertEquals(
+                "DNS:node-1.kubelet.trireme.internal", names.lines().toList().getLast().strip());
+    }
+
+    @Test
+    @Order(4)
+    void serverThatLeavesKeepsNothingAndIsForgotten() throws Exception {
+        String plan = succeed(THIRD, "trireme leave");
+        assertTrue(plan.contains("evict default/web (no controller recreates it)"), plan);
+        assertEquals("", succeed(THIRD, LEFTOVERS));
+        assertEquals(List.of("node-1", "node-2"), voters());
+        assertEquals("node-1=True node-2=True", nodes());
+    }
+
+    @Test
+    @Order(5)
+    void workersTokenJoinsAWorkerButNoServer() throws Exception {
+        Result rejected = machines.type(THIRD, joinWorker.replace(" --agent-only", ""));
+        assertEquals(78, rejected.exit(), rejected::describe);
+        assertTrue(rejected.err().contains("cannot join a server"), rejected::describe);
+        assertEquals("", succeed(THIRD, LEFTOVERS));
+
+        succeed(THIRD, joinWorker);
+        assertEquals("node-1=True node-2=True node-3=True", nodes());
+        assertEquals(List.of("node-1", "node-2"), voters());
+        assertEquals("agent.env\ninstall.json", succeed(THIRD, "ls /etc/trireme"));
+    }
+
+    private static List<String> voters() throws IOException, InterruptedException {
+        return JsonMapper.shared()
+                .readTree(succeed(FIRST, "kubectl get --raw /trireme/v1/members"))
+                .path("members")
+                .valueStream()
+                .filter(member -> !member.path("role").asString().equals("learner"))
+                .map(member -> member.path("name").asString())
+                .toList();
+    }
+
+    private static String nodes() throws IOException, InterruptedException {
+        return succeed(
+                FIRST,
+                """
+                kubectl get nodes -o jsonpath='{range .items[*]}{.metadata.name}=\
+                {.status.conditions[?(@.type=="Ready")].status} {end}'""");
+    }
+
+    private static String succeed(String machine, String commandLine)
+            throws IOException, InterruptedException {
+        return machines.type(machine, commandLine).requireSuccess().out().strip();
+    }
+}
