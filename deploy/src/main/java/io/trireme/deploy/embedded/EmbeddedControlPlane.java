@@ -1,5 +1,6 @@
 package io.trireme.deploy.embedded;
 
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
@@ -35,10 +36,14 @@ public final class EmbeddedControlPlane implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final ControlPlane server;
+    private final HttpTransport transport;
+    private final HollowNodes nodes = new HollowNodes();
 
     private EmbeddedControlPlane(LocalCluster cluster, ControlPlane server) {
         this.cluster = cluster;
         this.server = server;
+        var tls = TlsContexts.mutual(ca(), certificate(), key());
+        this.transport = new HttpTransport(HttpTransportConfig.of(List.of(address()), tls));
     }
 
     /**
@@ -77,6 +82,7 @@ public final class EmbeddedControlPlane implements AutoCloseable {
                 opened.awaitReady();
                 return opened;
             } catch (IOException | InterruptedException | RuntimeException e) {
+                opened.transport.close();
                 server.close();
                 throw e;
             }
@@ -87,22 +93,50 @@ public final class EmbeddedControlPlane implements AutoCloseable {
     }
 
     private void awaitReady() throws IOException, InterruptedException {
-        var tls = TlsContexts.mutual(ca(), certificate(), key());
-        try (var transport = new HttpTransport(HttpTransportConfig.of(List.of(address()), tls))) {
-            var accounts = new ApiClient(transport).resource(ServiceAccount.class);
-            long deadline = System.nanoTime() + START_LIMIT.toNanos();
-            while (!ready(accounts)) {
-                if (server.fault().isDone()) {
-                    throw new IOException("the control plane stopped", server.fault().join());
-                }
-                if (System.nanoTime() - deadline >= 0) {
-                    throw new IOException(
-                            "the control plane is not ready after "
-                                    + START_LIMIT.toSeconds()
-                                    + " s");
-                }
-                Thread.sleep(POLL);
+        var accounts = new ApiClient(transport).resource(ServiceAccount.class);
+        await("the control plane", () -> ready(accounts));
+    }
+
+    /**
+     * Adds nodes that report pods as running but run no containers, and waits until pods can be
+     * scheduled on them.
+     *
+     * @return their names, which continue {@code node-1}, {@code node-2}, …
+     * @throws IOException if a node is not ready within two minutes
+     */
+    public List<String> addHollowNodes(int count) throws IOException, InterruptedException {
+        if (count < 0) {
+            throw new IllegalArgumentException("count must not be negative: " + count);
+        }
+        var client = new ApiClient(transport);
+        List<String> names = nodes.add(count, client);
+        for (String name : names) {
+            await(
+                    name,
+                    () ->
+                            client.resource(Node.class)
+                                    .find("", name)
+                                    .filter(node -> node.getSpec().getTaints().isEmpty())
+                                    .isPresent());
+        }
+        return names;
+    }
+
+    private interface Condition {
+        boolean holds() throws InterruptedException;
+    }
+
+    private void await(String what, Condition ready) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + START_LIMIT.toNanos();
+        while (!ready.holds()) {
+            if (server.fault().isDone()) {
+                throw new IOException("the control plane stopped", server.fault().join());
             }
+            if (System.nanoTime() - deadline >= 0) {
+                throw new IOException(
+                        what + " is not ready after " + START_LIMIT.toSeconds() + " s");
+            }
+            Thread.sleep(POLL);
         }
     }
 
@@ -148,6 +182,8 @@ public final class EmbeddedControlPlane implements AutoCloseable {
      */
     @Override
     public void close() {
+        nodes.close();
+        transport.close();
         server.close();
         try {
             if (Files.exists(cluster.folder())) {
