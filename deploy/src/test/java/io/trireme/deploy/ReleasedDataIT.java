@@ -75,6 +75,7 @@ final class ReleasedDataIT {
                         stored.resolve(name).toString(),
                         "--dir=" + cluster,
                         "--servers=1",
+                        "--nodes=0",
                         "--port=0",
                         "-o",
                         "json");

@@ -1,7 +1,5 @@
 package io.trireme.deploy.config;
 
-import io.trireme.api.text.Durations;
-
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +13,9 @@ public final class Values {
     private static final Pattern SIZE =
             Pattern.compile(
                     "(?<number>[0-9]{1,18}(\\.[0-9]{1,9})?) ?((?<prefix>[kKMGT])(?<binary>i)?)?B?");
+
+    private static final Pattern DURATION_PART =
+            Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)(ms|s|m|h)");
 
     private Values() {}
 
@@ -38,9 +39,22 @@ public final class Values {
      * A duration in Go's form, such as {@code 500ms}, {@code 1m30s} or {@code 1.5h}; not negative.
      */
     public static Optional<Duration> findDuration(String text) {
-        return text.matches("([0-9]+(\\.[0-9]+)?(ms|s|m|h)){1,4}")
-                ? Durations.parse(text)
-                : Optional.empty();
+        if (!text.matches("(" + DURATION_PART.pattern() + "){1,4}")) {
+            return Optional.empty();
+        }
+        // Summed in milliseconds: nanoseconds would overflow before a key's own limit is checked.
+        var millis = BigDecimal.ZERO;
+        for (var part = DURATION_PART.matcher(text); part.find(); ) {
+            long unit =
+                    switch (part.group(2)) {
+                        case "ms" -> 1;
+                        case "s" -> 1_000;
+                        case "m" -> 60_000;
+                        default -> 3_600_000;
+                    };
+            millis = millis.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit)));
+        }
+        return Optional.of(Duration.ofMillis(millis.longValue()));
     }
 
     /** A path in which a leading {@code ~} is the home directory. */
