@@ -1,7 +1,5 @@
 package io.trireme.deploy.cluster;
 
-import static org.awaitility.Awaitility.await;
-
 import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.deploy.status.ServerStatus;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
