@@ -14,6 +14,7 @@ import io.trireme.store.ratis.files.StartFailure;
 import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.rows.RocksFiles;
 import io.trireme.store.ratis.rpc.RaftSettings;
+import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.apache.ratis.protocol.RaftGroup;
 
@@ -49,7 +50,7 @@ record MemberStart(
      * @throws MemberStartException if the member's address is in use
      */
     static MemberStart inspect(StoreConfig config, DataFolder folder) {
-        Path log = folder.raft().resolve(RaftSettings.groupId(config).getUuid().toString());
+        Path log = folder.raft().resolve(PeerProtocol.groupId(config).getUuid().toString());
         boolean hasLog = Files.exists(log);
         // The files of a member that runs would look damaged.
         try (var _ = hasLog ? LogLock.take(folder, log) : null) {

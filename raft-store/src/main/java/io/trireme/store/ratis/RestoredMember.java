@@ -16,7 +16,7 @@ import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.rows.Applied;
 import io.trireme.store.ratis.rows.RocksRows;
-import io.trireme.store.ratis.rpc.RaftSettings;
+import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -106,7 +106,7 @@ public final class RestoredMember {
     }
 
     private BackupSummary fill(Path file, Revision first) throws IOException {
-        Path group = folder.raft().resolve(RaftSettings.groupId(config).getUuid().toString());
+        Path group = folder.raft().resolve(PeerProtocol.groupId(config).getUuid().toString());
         try (RaftStorage storage =
                 StorageImplUtils.newRaftStorage(
                         group.toFile(),

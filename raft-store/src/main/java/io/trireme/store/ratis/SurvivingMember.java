@@ -17,7 +17,7 @@ import io.trireme.store.ratis.rows.Applied;
 import io.trireme.store.ratis.rows.EntryWrite;
 import io.trireme.store.ratis.rows.RocksFiles;
 import io.trireme.store.ratis.rows.RocksRows;
-import io.trireme.store.ratis.rpc.RaftSettings;
+import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -64,7 +64,7 @@ public final class SurvivingMember implements AutoCloseable {
         DataFolder.Identity identity = folder.identity();
         Path group =
                 folder.raft()
-                        .resolve(RaftSettings.groupId(identity.clusterId()).getUuid().toString());
+                        .resolve(PeerProtocol.groupId(identity.clusterId()).getUuid().toString());
         if (!Files.isDirectory(group.resolve("current"))) {
             throw new DataFolderException("the raft log in " + group + " is missing");
         }

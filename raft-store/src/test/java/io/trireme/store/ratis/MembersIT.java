@@ -27,9 +27,9 @@ import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.StoredPeers;
-import io.trireme.store.ratis.rpc.RaftSettings;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerClient;
+import io.trireme.store.ratis.transport.PeerProtocol;
 import io.trireme.store.ratis.transport.PeerTls;
 
 import org.apache.ratis.protocol.ClientId;
@@ -252,7 +252,7 @@ class MembersIT {
     private Future<?> beginToAdd(PeerClient peers, String leader, String id) throws IOException {
         var client = ClientId.randomId();
         var to = RaftPeerId.valueOf(leader);
-        var groupId = RaftSettings.groupId(group.config(leader));
+        var groupId = PeerProtocol.groupId(group.config(leader));
         var limit = Duration.ofMinutes(1);
         var question = new GroupInfoRequest(client, to, groupId, 1);
         var info = peers.call(group.address(leader), Calls.DESCRIBE_GROUP, question, limit);

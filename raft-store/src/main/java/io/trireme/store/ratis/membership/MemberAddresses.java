@@ -5,10 +5,10 @@ import io.trireme.store.MembershipOutcome;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.StoredPeers;
-import io.trireme.store.ratis.rpc.RaftSettings;
 import io.trireme.store.ratis.transport.Call;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerClient;
+import io.trireme.store.ratis.transport.PeerProtocol;
 import io.trireme.store.ratis.transport.PeerTls;
 
 import org.apache.ratis.protocol.ClientId;
@@ -54,10 +54,10 @@ public final class MemberAddresses implements AutoCloseable {
 
     public MemberAddresses(StoreConfig config, List<Member> members) throws IOException {
         this.self = config.self();
-        this.group = RaftSettings.groupId(config);
+        this.group = PeerProtocol.groupId(config);
         this.peers =
                 new PeerClient(
-                        PeerTls.read(config.tls()), RaftSettings.messageBytesMax(config.limits()));
+                        PeerTls.read(config.tls()), PeerProtocol.messageBytesMax(config.limits()));
         members.forEach(member -> addresses.put(member.id(), member.address()));
     }
 
@@ -71,7 +71,7 @@ public final class MemberAddresses implements AutoCloseable {
         Path log =
                 DataFolder.existing(dataFolder)
                         .raft()
-                        .resolve(RaftSettings.groupId(clusterId).getUuid().toString());
+                        .resolve(PeerProtocol.groupId(clusterId).getUuid().toString());
         return StoredPeers.read(log).orElse(List.of()).stream().map(StoredPeers::member).toList();
     }
 

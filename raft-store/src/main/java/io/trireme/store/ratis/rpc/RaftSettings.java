@@ -5,12 +5,12 @@ import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -18,29 +18,17 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /** Ratis' own settings. Its defaults do not fit a store that must not lose its leader. */
 public final class RaftSettings {
     private static final int MEBI = 1 << 20;
     private static final int MESSAGE_OVERHEAD_BYTES = 64 << 10;
-    private static final int SNAPSHOT_CHUNK_BYTES = 2 * MEBI;
     private static final long SNAPSHOT_ASK_ENTRIES = 64;
 
     private RaftSettings() {}
-
-    public static RaftGroupId groupId(StoreConfig config) {
-        return groupId(config.clusterId());
-    }
-
-    public static RaftGroupId groupId(String clusterId) {
-        return RaftGroupId.valueOf(
-                UUID.nameUUIDFromBytes(("trireme " + clusterId).getBytes(StandardCharsets.UTF_8)));
-    }
 
     /**
      * The group that a member begins with: what it has seen agreed last, whatever it is configured
@@ -50,7 +38,9 @@ public final class RaftSettings {
      * @throws DataFolderException if what it has seen agreed does not name it
      */
     public static RaftGroup group(StoreConfig config, Optional<List<RaftPeer>> stored) {
-        var group = RaftGroup.valueOf(groupId(config), stored.orElseGet(() -> firstPeers(config)));
+        var group =
+                RaftGroup.valueOf(
+                        PeerProtocol.groupId(config), stored.orElseGet(() -> firstPeers(config)));
         if (group.getPeer(RaftPeerId.valueOf(config.self())) == null) {
             throw new DataFolderException(
                     ("%s is not among the members that %s knows: it was removed, or"
@@ -80,11 +70,6 @@ public final class RaftSettings {
                 .setId(id)
                 .setAddress(address.getHostString() + ":" + address.getPort())
                 .build();
-    }
-
-    /** Of a message between members: an entry or a snapshot's chunk, and what stands around it. */
-    public static int messageBytesMax(StoreLimits limits) {
-        return Math.max(limits.entryBytesMax(), SNAPSHOT_CHUNK_BYTES) + MEBI;
     }
 
     public static RaftProperties properties(StoreConfig config, DataFolder folder) {
@@ -167,7 +152,7 @@ public final class RaftSettings {
                 properties, (int) Math.min(1_024, limits.snapshotEntries()));
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
-                properties, SizeInBytes.valueOf(SNAPSHOT_CHUNK_BYTES));
+                properties, SizeInBytes.valueOf(PeerProtocol.SNAPSHOT_CHUNK_BYTES));
     }
 
     /**

@@ -11,6 +11,7 @@ import io.trireme.store.ratis.membership.MemberChangeGuard;
 import io.trireme.store.ratis.membership.PeerVersions;
 import io.trireme.store.ratis.metrics.StoreMetrics;
 import io.trireme.store.ratis.transport.PeerClient;
+import io.trireme.store.ratis.transport.PeerProtocol;
 import io.trireme.store.ratis.transport.PeerTls;
 
 import org.apache.ratis.conf.Parameters;
@@ -47,7 +48,7 @@ public record RpcParts(
             boolean founder) {
         var signal = new LeaderSignal();
         PeerTls tls = readTls(config);
-        var peers = new PeerClient(tls, RaftSettings.messageBytesMax(config.limits()));
+        var peers = new PeerClient(tls, PeerProtocol.messageBytesMax(config.limits()));
         var versions = new PeerVersions(config, peers, version, founder);
         return new RpcParts(
                 config,
@@ -57,7 +58,7 @@ public record RpcParts(
                 signal,
                 new LeaderLoss(config, signal),
                 new GroupCommit(
-                        RaftSettings.groupId(config),
+                        PeerProtocol.groupId(config),
                         config.limits(),
                         config.timeouts().attempt().toMillis()),
                 new MemberChangeGuard(versions::requireFitting),

@@ -6,6 +6,7 @@ import io.trireme.store.Bytes;
 import io.trireme.store.ratis.files.ReceivedSnapshot;
 import io.trireme.store.ratis.leader.DivisionStandings;
 import io.trireme.store.ratis.transport.Calls;
+import io.trireme.store.ratis.transport.PeerProtocol;
 import io.trireme.store.ratis.transport.Routes;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -110,7 +111,7 @@ final class ServedCalls {
      * part. No groups at all would pass for a new member of the asker's cluster.
      */
     private CompletableFuture<GroupListReply> groups(GroupListRequest request) throws IOException {
-        RaftGroupId own = RaftSettings.groupId(parts.config());
+        RaftGroupId own = PeerProtocol.groupId(parts.config());
         return request.getRaftGroupId().equals(own)
                 ? server.getGroupListAsync(request)
                 : completedFuture(new GroupListReply(request, List.of(own)));

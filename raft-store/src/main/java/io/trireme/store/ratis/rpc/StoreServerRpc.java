@@ -4,6 +4,7 @@ import io.trireme.store.ratis.files.StartFailure;
 import io.trireme.store.ratis.leader.OwnDivision;
 import io.trireme.store.ratis.transport.Call;
 import io.trireme.store.ratis.transport.Calls;
+import io.trireme.store.ratis.transport.PeerProtocol;
 import io.trireme.store.ratis.transport.PeerServer;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -60,7 +61,7 @@ final class StoreServerRpc implements RaftServerRpc {
                     PeerServer.open(
                             getInetSocketAddress(),
                             parts.tls(),
-                            RaftSettings.messageBytesMax(parts.config().limits()),
+                            PeerProtocol.messageBytesMax(parts.config().limits()),
                             () -> new ServedCalls(server, guard, parts).routes());
         } catch (IOException e) {
             throw StartFailure.cannotListen(parts.config(), e);

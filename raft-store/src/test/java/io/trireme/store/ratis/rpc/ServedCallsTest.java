@@ -15,6 +15,7 @@ import io.trireme.store.ratis.files.DiskSpace;
 import io.trireme.store.ratis.metrics.StoreMetrics;
 import io.trireme.store.ratis.transport.Call;
 import io.trireme.store.ratis.transport.Calls;
+import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -67,7 +68,7 @@ class ServedCallsTest {
                         new StoreMetrics(new MetricRegistry(), () -> 0, () -> new DiskSpace(0, 0)),
                         () -> ClusterVersion.CURRENT,
                         false);
-        group = RaftSettings.groupId(parts.config());
+        group = PeerProtocol.groupId(parts.config());
         rpc =
                 new StoreServerRpc(
                         fake(RaftServer.class, Map.of("getDivision", division, "getId", A.getId())),

@@ -1,0 +1,32 @@
+package io.trireme.store.ratis.transport;
+
+import io.trireme.store.ratis.config.StoreConfig;
+import io.trireme.store.ratis.config.StoreLimits;
+
+import org.apache.ratis.protocol.RaftGroupId;
+
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+
+/** The values on which both ends of a connection to a member must agree. */
+public final class PeerProtocol {
+    private static final int MEBI = 1 << 20;
+
+    public static final int SNAPSHOT_CHUNK_BYTES = 2 * MEBI;
+
+    private PeerProtocol() {}
+
+    public static RaftGroupId groupId(StoreConfig config) {
+        return groupId(config.clusterId());
+    }
+
+    public static RaftGroupId groupId(String clusterId) {
+        return RaftGroupId.valueOf(
+                UUID.nameUUIDFromBytes(("trireme " + clusterId).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** The largest message: an entry or a snapshot chunk, and its envelope. */
+    public static int messageBytesMax(StoreLimits limits) {
+        return Math.max(limits.entryBytesMax(), SNAPSHOT_CHUNK_BYTES) + MEBI;
+    }
+}
