@@ -1,9 +1,8 @@
 package io.trireme.deploy.command;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.Names;
+import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.install.Join;
@@ -16,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -64,15 +63,21 @@ public final class JoinCommand implements Callable<Integer> {
         if ((token == null) == (tokenFile == null)) {
             throw new ConfigException("pass either --token or --token-file");
         }
-        var parsed =
-                JoinToken.parse(
-                        token == null ? new String(Files.readAllBytes(tokenFile), UTF_8) : token);
+        var parsed = JoinToken.parse(token == null ? readToken(tokenFile) : token);
         return run.run(
                 machine -> {
                     MachineSpec own = options.spec(!agentOnly);
                     new Join(machine, own, server, parsed).run();
                     return new Report(own.name(), own.address(), own.server(), own.agent());
                 });
+    }
+
+    static String readToken(Path file) throws IOException {
+        try {
+            return TextFiles.read(file);
+        } catch (NoSuchFileException e) {
+            throw new ConfigException("the token file " + file + " does not exist", e);
+        }
     }
 
     static HostPort parseAddress(String text) {

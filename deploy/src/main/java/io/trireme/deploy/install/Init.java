@@ -11,6 +11,7 @@ import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.node.agent.CaHash;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -93,15 +94,15 @@ public final class Init {
         }
     }
 
-    /** A killed run may have left half a CA. Nothing has used it if there is no data. */
-    private void createSecrets(ServerSettings settings) throws IOException {
+    /** A killed run may have left half a CA. Nothing has used it if no server has run. */
+    void createSecrets(ServerSettings settings) throws IOException {
         MachineFiles files = machine.files();
-        if (MachineFiles.hasContent(files.store())) {
-            throw new ConfigException(
-                    files.serverConfig()
-                            + " is missing, but "
-                            + files.store()
-                            + " has data; restore the file");
+        for (Path used : List.of(files.store(), files.adminKubeconfig())) {
+            if (MachineFiles.hasContent(used)) {
+                throw new ConfigException(
+                        "%s is missing, but %s exists; restore the file, or start over with `trireme leave --force`"
+                                .formatted(files.serverConfig(), used));
+            }
         }
         MachineFiles.delete(files.pki());
         if (restore.isPresent()) {

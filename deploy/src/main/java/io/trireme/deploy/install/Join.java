@@ -183,9 +183,13 @@ public final class Join {
         return JoinClient.asAdmin(List.of(JoinClient.url(through)), server.pkiDir());
     }
 
-    /** The server must still run here: a cluster of two needs its vote to remove it. */
+    /** The member goes last, because the node may know no other server than this one. */
     private void undo() throws IOException, InterruptedException {
         var waiter = new Waiter(machine.services(), UNDO_TIMEOUT);
+        if (askedToAdd) {
+            // It may have exited, and a cluster of two needs its vote for any write.
+            machine.services().start(Service.SERVER);
+        }
         machine.services().remove(Service.AGENT);
         Optional<NodeRemoval> node = NodeRemoval.find(machine);
         if (node.isPresent()) {

@@ -1,5 +1,6 @@
 package io.trireme.deploy.install;
 
+import io.trireme.api.text.TextFiles;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
@@ -11,7 +12,6 @@ import io.trireme.deploy.join.JoinApi;
 import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.join.JoinProof;
 import io.trireme.deploy.join.PeerMarker;
-import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.node.agent.AgentConfig;
 
 import tools.jackson.databind.JsonNode;
@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** {@code trireme leave}: takes this machine out of its cluster, and deletes its state. */
@@ -52,6 +53,13 @@ public final class Leave {
                     "this machine was not set up by `trireme init` or `trireme join`, or has left already");
         }
         Optional<ServerConfig> server = machine.findServer();
+        if (server.isEmpty()
+                && !options.force()
+                && MachineFiles.hasContent(machine.files().store())) {
+            throw new ConfigException(
+                    "%s is missing, but %s has data; restore the file, or add --force to delete the data and leave the member in its cluster"
+                            .formatted(machine.files().serverConfig(), machine.files().store()));
+        }
         Optional<NodeRemoval> node = options.force() ? Optional.empty() : NodeRemoval.find(machine);
         try {
             plan(server, node);
@@ -88,23 +96,9 @@ public final class Leave {
                     e);
         }
         MachineFiles files = machine.files();
-        if (server.isPresent()
-                && MachineFiles.hasContent(files.backups())
-                && Files.exists(RecoveryKey.file(files.pki()))) {
-            Path kept = files.etc().resolve("recovery-" + server.get().clusterId() + ".key");
-            steps.add(
-                    new Step(
-                            "keep the backups in "
-                                    + files.backups()
-                                    + ", and their recovery key as "
-                                    + kept,
-                            () ->
-                                    MachineFiles.write(
-                                            kept,
-                                            Files.readString(RecoveryKey.file(files.pki())))));
-        }
+        planRecoveryKey(server);
         String state =
-                files.state().stream()
+                files.ownState().stream()
                         .filter(Files::exists)
                         .map(Path::toString)
                         .collect(Collectors.joining(", "));
@@ -112,6 +106,21 @@ public final class Leave {
                 new Step(
                         "stop the services, remove pods and network rules, and delete " + state,
                         () -> machine.wipe(options.force())));
+    }
+
+    /** Backups cannot be restored on new machines without their key, which is in pki-dir. */
+    private void planRecoveryKey(Optional<ServerConfig> server) throws IOException {
+        MachineFiles files = machine.files();
+        Path backups = server.map(config -> config.backups().directory()).orElse(files.backups());
+        if (!MachineFiles.hasContent(backups) || !Files.exists(files.recoveryKey())) {
+            return;
+        }
+        String cluster = server.map(ServerConfig::clusterId).orElse(UUID.randomUUID().toString());
+        Path kept = files.etc().resolve("recovery-" + cluster.replaceAll("[^\\w-]", "_") + ".key");
+        steps.add(
+                new Step(
+                        "keep the backups in " + backups + ", and their recovery key as " + kept,
+                        () -> MachineFiles.write(kept, TextFiles.read(files.recoveryKey()))));
     }
 
     private void planForced(Optional<ServerConfig> server) throws IOException {
@@ -123,13 +132,13 @@ public final class Leave {
         server.ifPresent(
                 config ->
                         machine.report(
-                                "The cluster keeps this member. On another server, run: trireme store member remove "
+                                "The cluster keeps this member. Unless it was replaced, run on another server: trireme store member remove "
                                         + config.name()));
         machine.findAgent()
                 .ifPresent(
                         agent ->
                                 machine.report(
-                                        "The cluster keeps this node. Run: kubectl delete node "
+                                        "The cluster keeps this node. Unless it was replaced, run: kubectl delete node "
                                                 + agent.nodeName()));
     }
 
@@ -140,10 +149,11 @@ public final class Leave {
         try (var any = JoinClient.asAdmin(knownServers(server), server.pkiDir())) {
             for (JsonNode member : any.members()) {
                 String name = member.path("name").asString();
-                URI api =
-                        apiOf(
-                                HostPort.parse(member.path("address").asString()).orElseThrow(),
-                                server);
+                HostPort address = HostPort.parse(member.path("address").asString()).orElseThrow();
+                if (name.equals(server.name())) {
+                    requireOwnAddress(server, address);
+                }
+                URI api = apiOf(address, server);
                 boolean ready = !name.equals(server.name()) && isReady(api, server);
                 peers.add(new Peer(name, !member.path("role").asString().equals("learner"), ready));
                 if (ready) {
@@ -179,6 +189,15 @@ public final class Leave {
         }
     }
 
+    /** A member of this name at another address may be this machine's replacement. */
+    static void requireOwnAddress(ServerConfig server, HostPort listed) {
+        if (!listed.socketAddress().equals(server.raftBind().socketAddress())) {
+            throw new ConfigException(
+                    "the cluster's member %s is at %s, not at %s, so nothing was changed; if another machine has replaced this one, add --force"
+                            .formatted(server.name(), listed, server.raftBind()));
+        }
+    }
+
     /** Its own API first, but its server may be stopped. */
     private List<URI> knownServers(ServerConfig server) throws IOException {
         var servers = new LinkedHashSet<>(List.of(apiOf(server.raftBind(), server)));
@@ -209,7 +228,7 @@ public final class Leave {
         try (var cluster = JoinClient.asAdmin(others, server.pkiDir())) {
             machine.waiter()
                     .until("the removal of this member", () -> cluster.remove(member(server)));
-        } catch (IOException | ApiClientException e) {
+        } catch (IOException | RuntimeException e) {
             // It may still be a voter, and the next run asks it for the members.
             machine.services().start(Service.SERVER);
             throw e;

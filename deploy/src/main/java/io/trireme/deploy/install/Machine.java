@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.trireme.api.names.IpRange;
 import io.trireme.client.ApiClient;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.join.KubeconfigText;
@@ -15,9 +14,9 @@ import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.BootstrapToken;
-import io.trireme.node.agent.NodeMachine;
 import io.trireme.node.linux.Commands;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
@@ -36,34 +35,32 @@ import java.util.stream.Stream;
 
 /** This machine, locked against a second command, with the steps that the commands share. */
 public final class Machine implements AutoCloseable {
-    private final MachineFiles files = MachineFiles.SYSTEM;
+    private final MachineFiles files;
     private final Path launcher;
     private final Services services;
     private final Waiter waiter;
     private final Function<List<String>, AgentConfig> agentParser;
     private final Consumer<String> progress;
     private final InstantSource clock;
-    private final FileChannel lock;
+    private final Closeable lock;
 
-    private Machine(
+    /** The parts of the operating system that the commands use. */
+    record Host(MachineFiles files, Path launcher, Services services, Closeable lock) {}
+
+    Machine(
+            Host host,
             Function<List<String>, AgentConfig> agentParser,
             Consumer<String> progress,
             Duration timeout,
-            InstantSource clock,
-            FileChannel lock) {
-        Path home = Path.of(System.getProperty("trireme.home", ".")).toAbsolutePath().normalize();
-        this.launcher =
-                Path.of(System.getProperty("trireme.launcher", home.resolve("trireme").toString()));
-        // The test of sd_booted(3).
-        this.services =
-                Files.isDirectory(Path.of("/run/systemd/system"))
-                        ? new SystemdServices(files, home, new Commands())
-                        : new BackgroundServices(files, launcher);
+            InstantSource clock) {
+        this.files = host.files();
+        this.launcher = host.launcher();
+        this.services = host.services();
         this.waiter = new Waiter(services, timeout);
         this.agentParser = agentParser;
         this.progress = progress;
         this.clock = clock;
-        this.lock = lock;
+        this.lock = host.lock();
     }
 
     /**
@@ -95,7 +92,17 @@ public final class Machine implements AutoCloseable {
             throw new IOException(
                     "another `trireme init`, `join` or `leave` is running on this machine");
         }
-        return new Machine(agentParser, progress, timeout, clock, lock);
+        MachineFiles files = MachineFiles.SYSTEM;
+        Path home = Path.of(System.getProperty("trireme.home", ".")).toAbsolutePath().normalize();
+        Path launcher =
+                Path.of(System.getProperty("trireme.launcher", home.resolve("trireme").toString()));
+        // The test of sd_booted(3).
+        Services services =
+                Files.isDirectory(Path.of("/run/systemd/system"))
+                        ? new SystemdServices(files, home, new Commands())
+                        : new BackgroundServices(files, launcher);
+        return new Machine(
+                new Host(files, launcher, services, lock), agentParser, progress, timeout, clock);
     }
 
     MachineFiles files() {
@@ -143,6 +150,10 @@ public final class Machine implements AutoCloseable {
             throws IOException, InterruptedException {
         var checks = new Preflight(progress);
         checks.checkClock(now(), Files.getLastModifiedTime(launcher).toInstant());
+        boolean isNew = !Files.exists(files.installRecord());
+        if (isNew) {
+            checks.checkStopped(services);
+        }
         if (server.isPresent() && !services.isRunning(Service.SERVER)) {
             checks.checkFiles(server.get());
             checks.checkPorts(server.get());
@@ -150,10 +161,7 @@ public final class Machine implements AutoCloseable {
         }
         if (agent.isPresent() && !services.isRunning(Service.AGENT)) {
             AgentConfig config = agentParser.apply(agent.get().arguments(files));
-            checks.checkPort(
-                    new HostPort(config.nodeAddress().getHostAddress(), config.kubelet().port()),
-                    "the kubelet");
-            checks.checkNode(config);
+            checks.checkNode(config, isNew);
         }
         return checks;
     }
@@ -320,35 +328,8 @@ public final class Machine implements AutoCloseable {
         }
     }
 
-    /**
-     * Stops the services, and removes pods, network rules and all state but the backups.
-     *
-     * @param force whether to go on if the container runtime cannot remove the pods
-     */
     void wipe(boolean force) throws IOException, InterruptedException {
-        services.remove(Service.AGENT);
-        services.remove(Service.SERVER);
-        Optional<NodeMachine> node = findAgent().map(NodeMachine::new);
-        if (node.isPresent()) {
-            try {
-                node.get().removePods();
-            } catch (IOException e) {
-                if (!force) {
-                    throw new IOException(
-                            e.getMessage() + "; start it, or run `trireme leave --force`", e);
-                }
-                report("warning: containers may still be running: " + e.getMessage());
-            }
-            node.get().unmountVolumes();
-            node.get().removeNetwork();
-        }
-        for (Path path : files.state()) {
-            MachineFiles.delete(path);
-        }
-        MachineFiles.delete(files.logs());
-        Files.delete(files.installRecord());
-        MachineFiles.deleteIfEmpty(files.etc());
-        MachineFiles.deleteIfEmpty(files.serverState());
+        new MachineCleanup(files, services, progress).run(findAgent(), force);
     }
 
     @Override

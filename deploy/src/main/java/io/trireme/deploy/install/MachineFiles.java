@@ -95,6 +95,17 @@ public record MachineFiles(Path root) {
                 pki());
     }
 
+    /** The {@link #state} without the data of an agent that somebody has started by hand. */
+    List<Path> ownState() {
+        return state().stream()
+                .filter(path -> !path.equals(agentData()) || Files.exists(agentEnv()))
+                .toList();
+    }
+
+    Path mountTable() {
+        return root.resolve("proc/self/mountinfo");
+    }
+
     /** Whether this is a file, or a directory with files. A new file system counts as empty. */
     static boolean hasContent(Path path) throws IOException {
         if (!Files.isDirectory(path)) {

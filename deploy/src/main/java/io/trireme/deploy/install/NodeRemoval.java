@@ -28,9 +28,10 @@ final class NodeRemoval implements AutoCloseable {
         this.client = client;
     }
 
-    /** Empty if the machine has no agent, or that has never joined. */
+    /** Empty if the machine has no agent, it has never joined, or another kubelet has the Node. */
     static Optional<NodeRemoval> find(Machine machine) throws IOException {
-        Optional<AgentConfig> agent = machine.findAgent();
+        Optional<AgentConfig> agent =
+                machine.findAgent().filter(config -> config.runs(AgentConfig.Part.KUBELET));
         if (agent.isEmpty()) {
             return Optional.empty();
         }

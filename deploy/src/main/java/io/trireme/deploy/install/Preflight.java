@@ -54,6 +54,17 @@ final class Preflight {
                                                 + ", which every server needs; copy it to this machine"));
     }
 
+    /** A first run would take a running service for its own, and stop it after a failure. */
+    void checkStopped(Services services) throws IOException, InterruptedException {
+        for (Service service : Service.values()) {
+            if (services.isRunning(service)) {
+                failures.add(
+                        "trireme-%s is running, but neither `trireme init` nor `trireme join` set it up; stop it first"
+                                .formatted(service.command()));
+            }
+        }
+    }
+
     void checkPorts(ServerConfig server) {
         checkPort(server.apiBind(), "the API server");
         checkPort(server.raftBind(), "Raft");
@@ -124,7 +135,10 @@ final class Preflight {
         }
     }
 
-    void checkNode(AgentConfig agent) throws InterruptedException {
+    /**
+     * @param isNew whether this is the first run on the machine
+     */
+    void checkNode(AgentConfig agent, boolean isNew) throws InterruptedException {
         checkProgram("nft", "nftables");
         checkProgram("ip", "iproute2");
         checkProgram("conntrack", "conntrack");
@@ -136,12 +150,34 @@ final class Preflight {
                             + String.join(", ", CNI_DIRECTORIES)
                             + "; on Debian: apt-get install containernetworking-plugins");
         }
+        if (agent.runs(AgentConfig.Part.KUBELET)) {
+            checkKubelet(agent, isNew);
+        }
+    }
+
+    private void checkKubelet(AgentConfig agent, boolean isNew) throws InterruptedException {
+        checkPort(
+                new HostPort(agent.nodeAddress().getHostAddress(), agent.kubelet().port()),
+                "the kubelet");
         try {
-            new NodeMachine(agent).requireRuntime();
+            List<String> pods = new NodeMachine(agent).pods();
+            if (isNew) {
+                checkNoPods(pods);
+            }
         } catch (IOException e) {
             failures.add(
                     e.getMessage()
                             + "; install and start containerd with its CRI plugin enabled (Debian: apt-get install containerd runc)");
+        }
+    }
+
+    /** The agent would kill another kubelet's pods, and so would the clean-up after a failure. */
+    void checkNoPods(List<String> pods) {
+        if (!pods.isEmpty()) {
+            failures.add(
+                    "the container runtime has pods of another kubelet, such as "
+                            + pods.getFirst()
+                            + "; remove them with `kubeadm reset` or `crictl rmp --all --force`");
         }
     }
 

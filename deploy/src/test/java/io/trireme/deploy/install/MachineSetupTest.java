@@ -176,6 +176,7 @@ final class MachineSetupTest {
         var now = Instant.parse("2030-01-01T00:00:00Z");
         checks.checkSkew(now, now.plusSeconds(20), now.plusSeconds(30));
         checks.checkSkew(now, now.minusSeconds(60), now);
+        checks.checkNoPods(List.of());
         checks.requirePassed();
         assertEquals(
                 List.of(
@@ -184,10 +185,16 @@ final class MachineSetupTest {
 
         checks.checkSkew(now, now.plusSeconds(600), now);
         checks.checkClock(Instant.EPOCH, now);
+        checks.checkNoPods(List.of("default/web"));
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             checks.checkPort(new HostPort("127.0.0.1", taken.getLocalPort()), "Raft");
         }
-        for (String failure : List.of("by 600 s", "before this program was built", "for Raft")) {
+        for (String failure :
+                List.of(
+                        "by 600 s",
+                        "before this program was built",
+                        "for Raft",
+                        "such as default/web")) {
             assertRejected(failure, checks::requirePassed);
         }
     }

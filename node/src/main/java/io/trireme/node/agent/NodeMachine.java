@@ -6,14 +6,17 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.GrpcContainerRuntime;
+import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.network.CniConfig;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,27 +39,35 @@ public final class NodeMachine {
         this.config = config;
     }
 
-    private interface RuntimeTask {
-        void run(ContainerRuntime runtime) throws InterruptedException;
+    private interface PodTask {
+        void run(ContainerRuntime runtime, Cri.PodSandbox sandbox) throws InterruptedException;
     }
 
     /**
+     * The runtime's Kubernetes pods, as {@code NAMESPACE/NAME}.
+     *
      * @throws IOException if the runtime does not serve the CRI
      */
-    public void requireRuntime() throws IOException, InterruptedException {
-        withRuntime(ContainerRuntime::version);
+    public List<String> pods() throws IOException, InterruptedException {
+        var pods = new ArrayList<String>();
+        forEachPod(
+                (_, sandbox) ->
+                        pods.add(
+                                sandbox.getMetadata().getNamespace()
+                                        + "/"
+                                        + sandbox.getMetadata().getName()));
+        return pods;
     }
 
-    /** Kills and removes all pods, and deletes their logs. */
+    /** Kills and removes all pods, and deletes their logs, unless another kubelet runs them. */
     public void removePods() throws IOException, InterruptedException {
-        withRuntime(
-                runtime -> {
-                    for (var sandbox : runtime.sandboxes(Map.of())) {
-                        if (sandbox.containsLabels(RuntimeLabels.POD_UID)) {
-                            runtime.stopSandbox(sandbox.getId());
-                            runtime.removeSandbox(sandbox.getId());
-                        }
-                    }
+        if (!config.runs(AgentConfig.Part.KUBELET)) {
+            return;
+        }
+        forEachPod(
+                (runtime, sandbox) -> {
+                    runtime.stopSandbox(sandbox.getId());
+                    runtime.removeSandbox(sandbox.getId());
                 });
         Path logs = config.kubelet().podLogsDirectory();
         if (Files.isDirectory(logs)) {
@@ -68,12 +79,16 @@ public final class NodeMachine {
         }
     }
 
-    private void withRuntime(RuntimeTask task) throws IOException, InterruptedException {
+    private void forEachPod(PodTask task) throws IOException, InterruptedException {
         var loops =
                 new MultiThreadIoEventLoopGroup(
                         1, new DefaultThreadFactory("cri", true), NioIoHandler.newFactory());
         try (var runtime = GrpcContainerRuntime.open(config.kubelet().runtimeSocket(), loops)) {
-            task.run(runtime);
+            for (var sandbox : runtime.sandboxes(Map.of())) {
+                if (sandbox.containsLabels(RuntimeLabels.POD_UID)) {
+                    task.run(runtime, sandbox);
+                }
+            }
         } catch (CriException e) {
             throw new IOException(
                     "the container runtime at "
@@ -105,17 +120,21 @@ public final class NodeMachine {
                 run("ip", "link", "delete", device);
             }
         }
-        Optional<String> dns = findDnsAddress();
+        Optional<String> dns = findDnsAddress(config.dns().address(), config.dataDirectory());
         if (config.runs(AgentConfig.Part.DNS) && dns.isPresent()) {
             run("ip", "address", "flush", "dev", "lo", "to", dns.get());
         }
     }
 
-    private Optional<String> findDnsAddress() throws IOException {
-        if (config.dns().address().isPresent()) {
-            return Optional.of(config.dns().address().get().getHostAddress());
+    /** The address that the agent has added to {@code lo}. A loopback address was there before. */
+    static Optional<String> findDnsAddress(Optional<InetAddress> configured, Path dataDirectory)
+            throws IOException {
+        if (configured.isPresent()) {
+            return configured
+                    .filter(address -> !address.isLoopbackAddress())
+                    .map(InetAddress::getHostAddress);
         }
-        Path stored = config.dataDirectory().resolve("agent").resolve(ClusterDnsAddress.FILE);
+        Path stored = dataDirectory.resolve("agent").resolve(ClusterDnsAddress.FILE);
         return Files.exists(stored)
                 ? Optional.of(Files.readString(stored).strip())
                 : Optional.empty();
@@ -139,7 +158,8 @@ public final class NodeMachine {
         return mountsBelow(directory, Files.readAllLines(Path.of("/proc/self/mountinfo")));
     }
 
-    static List<Path> mountsBelow(Path directory, List<String> mountinfo) {
+    /** The mount points inside a directory, from the lines of {@code /proc/self/mountinfo}. */
+    public static List<Path> mountsBelow(Path directory, List<String> mountinfo) {
         return mountinfo.stream()
                 .map(line -> line.split(" ", -1)[4])
                 .map(

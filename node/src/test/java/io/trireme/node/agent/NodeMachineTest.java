@@ -3,12 +3,27 @@ package io.trireme.node.agent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 final class NodeMachineTest {
+    @ParameterizedTest
+    @CsvSource({"10.96.0.10, 10.96.0.10", "127.0.0.1,", "::1,"})
+    void loopbackAddressIsNotRemovedWithTheClusterDns(String configured, String removed)
+            throws IOException {
+        assertEquals(
+                Optional.ofNullable(removed),
+                NodeMachine.findDnsAddress(
+                        Optional.of(InetAddress.ofLiteral(configured)), Path.of("/data")));
+    }
+
     @Test
     void onlyMountsInsideTheDataDirectoryAreVolumes() {
         var mountinfo =

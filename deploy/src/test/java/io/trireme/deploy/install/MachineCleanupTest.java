@@ -1,0 +1,253 @@
+package io.trireme.deploy.install;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.api.names.IpRange;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.HostPort;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The files that the commands delete and keep, on a server without a node in a temporary root. */
+final class MachineCleanupTest {
+    private final Set<Service> running = EnumSet.noneOf(Service.class);
+
+    @TempDir Path root;
+
+    private MachineFiles files;
+    private Machine machine;
+
+    private final class FakeServices implements Services {
+        @Override
+        public void start(Service service) {
+            running.add(service);
+        }
+
+        @Override
+        public void restart(Service service) {
+            running.add(service);
+        }
+
+        @Override
+        public boolean isRunning(Service service) {
+            return running.contains(service);
+        }
+
+        @Override
+        public void remove(Service service) {
+            running.remove(service);
+        }
+
+        @Override
+        public String logTail(Service service) {
+            return "";
+        }
+
+        @Override
+        public String describe() {
+            return "";
+        }
+    }
+
+    @BeforeEach
+    void prepare() throws IOException {
+        files = new MachineFiles(root.toRealPath());
+        write(files.mountTable(), "");
+        machine =
+                new Machine(
+                        new Machine.Host(files, root, new FakeServices(), () -> {}),
+                        _ -> {
+                            throw new AssertionError("this machine has no agent");
+                        },
+                        _ -> {},
+                        Duration.ofMinutes(1),
+                        InstantSource.system());
+    }
+
+    @Test
+    void lastServerDeletesItsStateAndKeepsOtherFiles() throws Exception {
+        install(Map.of());
+        write(files.logs().resolve("server.log.1"), "");
+        var others =
+                List.of(
+                        files.agentData().resolve("kubelet/volume"),
+                        files.logs().resolve("balancer.log"),
+                        files.etc().resolve("tokens.csv"));
+        for (Path file : others) {
+            write(file, "");
+        }
+
+        forceLeave();
+
+        others.forEach(file -> assertTrue(Files.exists(file), file::toString));
+        for (Path gone :
+                List.of(
+                        files.serverState(),
+                        files.pki(),
+                        files.installRecord(),
+                        files.logs().resolve("server.log.1"))) {
+            assertFalse(Files.exists(gone), gone::toString);
+        }
+        assertEquals(Set.of(), running);
+    }
+
+    @Test
+    void nothingIsDeletedWhileAFileSystemIsMountedInside() throws Exception {
+        install(Map.of());
+        Path mounted = files.pki().resolve("vault");
+        write(mounted.resolve("key"), "");
+        write(files.mountTable(), "1 2 0:3 / " + mounted + " rw - tmpfs tmpfs rw\n");
+
+        assertFails(IOException.class, mounted + " is mounted", this::forceLeave);
+
+        assertTrue(Files.exists(mounted.resolve("key")));
+        assertTrue(MachineFiles.hasContent(files.store()));
+    }
+
+    @Test
+    void recoveryKeyStaysForBackupsInAnotherDirectory() throws Exception {
+        install(Map.of("backup-dir", root.resolve("nas").toString()));
+        write(root.resolve("nas/one.backup"), "");
+
+        forceLeave();
+
+        assertEquals("key", Files.readString(files.etc().resolve("recovery-id.key")));
+    }
+
+    @Test
+    void serverThatLostItsConfigurationDoesNotLeaveAsAWorker() throws Exception {
+        install(Map.of());
+        Files.delete(files.serverConfig());
+
+        assertFails(
+                ConfigException.class,
+                "has data; restore the file",
+                () -> new Leave(machine, new Leave.Options(false, false, false)).run());
+
+        assertTrue(MachineFiles.hasContent(files.store()));
+        assertEquals(Set.of(Service.SERVER), running);
+    }
+
+    @Test
+    void initKeepsTheKeysOfAServerWhoseConfigurationAndDiskAreMissing() throws Exception {
+        ServerSettings settings = install(Map.of());
+        write(files.adminKubeconfig(), "");
+        Files.delete(files.serverConfig());
+        MachineFiles.delete(files.store());
+
+        assertFails(
+                ConfigException.class,
+                "restore the file",
+                () -> new Init(machine, spec(Map.of()), Optional.empty()).createSecrets(settings));
+
+        assertEquals("key", Files.readString(files.recoveryKey()));
+    }
+
+    @Test
+    void memberOfTheSameNameAtAnotherAddressIsNotThisServer() throws Exception {
+        var server = install(Map.of()).validate();
+        Leave.requireOwnAddress(server, new HostPort("192.0.2.11", 2380));
+        assertFails(
+                ConfigException.class,
+                "member a is at 192.0.2.12:2380",
+                () -> Leave.requireOwnAddress(server, new HostPort("192.0.2.12", 2380)));
+    }
+
+    @Test
+    void onlyAFirstRunRejectsARunningService() throws Exception {
+        running.add(Service.SERVER);
+        Preflight first = machine.check(Optional.empty(), Optional.empty());
+        assertFails(ConfigException.class, "trireme-server is running", first::requirePassed);
+
+        install(Map.of());
+        machine.check(Optional.empty(), Optional.empty()).requirePassed();
+    }
+
+    @Test
+    void failedFirstRunKeepsOnlyEarlierBackups() throws Exception {
+        write(files.backups().resolve("old.backup"), "");
+
+        assertFails(IOException.class, "no quorum", () -> failInstallation(() -> {}));
+
+        assertTrue(Files.exists(files.backups().resolve("old.backup")));
+        assertFalse(Files.exists(files.etc()));
+        assertFalse(Files.exists(files.store()));
+        assertEquals(Set.of(), running);
+    }
+
+    @Test
+    void failedFirstRunKeepsTheServerIfItsMemberCannotBeRemoved() throws Exception {
+        assertFails(
+                IOException.class,
+                "no quorum",
+                () ->
+                        failInstallation(
+                                () -> {
+                                    throw new IOException("unreachable");
+                                }));
+
+        assertTrue(MachineFiles.hasContent(files.store()));
+        assertEquals(Set.of(Service.SERVER), running);
+    }
+
+    private void failInstallation(Waiter.Action leaveCluster)
+            throws IOException, InterruptedException {
+        machine.install(
+                new InstallRecord("init", "", ""),
+                () -> {
+                    install(Map.of());
+                    throw new IOException("no quorum");
+                },
+                leaveCluster);
+    }
+
+    private static MachineSpec spec(Map<String, String> settings) {
+        return new MachineSpec(
+                "a", "192.0.2.11", true, false, List.of(), new TreeMap<>(settings), List.of());
+    }
+
+    private ServerSettings install(Map<String, String> keys) throws IOException {
+        var settings =
+                ServerSettings.first(
+                        files, spec(keys), IpRange.find("192.0.2.0/24").orElseThrow(), "id");
+        new InstallRecord("init", "", "").write(files);
+        write(files.serverConfig(), settings.text());
+        write(files.recoveryKey(), "key");
+        write(files.store().resolve("data"), "");
+        running.add(Service.SERVER);
+        return settings;
+    }
+
+    private void forceLeave() throws IOException, InterruptedException {
+        new Leave(machine, new Leave.Options(false, true, true)).run();
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text);
+    }
+
+    private static void assertFails(
+            Class<? extends Exception> type, String message, Executable call) {
+        var thrown = assertThrows(type, call);
+        assertTrue(thrown.getMessage().contains(message), thrown::getMessage);
+    }
+}
