@@ -1,5 +1,7 @@
 package io.trireme.deploy.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.trireme.deploy.config.ServerConfig;
 
 import java.io.IOException;
@@ -9,15 +11,17 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
  * One server's backups in a directory that others may share. A file's name holds the server's name,
- * the start of the cluster id and the time; files with other names are never touched.
+ * a hash of the cluster id and the time; files with other names are never touched.
  */
 public final class BackupDirectory {
     private static final DateTimeFormatter TIME =
@@ -26,7 +30,6 @@ public final class BackupDirectory {
     private static final Pattern NAME = Pattern.compile("(trireme-.+-)(\\d{8}T\\d{6}Z)\\.backup");
     private static final Pattern UNFINISHED =
             Pattern.compile("(.+\\.backup)(\\.secrets)?\\.\\d+\\.part");
-    private static final int CLUSTER_ID_LENGTH = 8;
 
     private final Path directory;
     private final String prefix;
@@ -35,14 +38,13 @@ public final class BackupDirectory {
     public record Entry(Path file, Instant time) {}
 
     public BackupDirectory(ServerConfig config) {
-        String cluster = config.clusterId().replaceAll("[^A-Za-z0-9]", "_");
+        // Ids that people write differ in any part, often only at the end.
+        String cluster =
+                UUID.nameUUIDFromBytes(config.clusterId().getBytes(UTF_8))
+                        .toString()
+                        .substring(0, 8);
         this.directory = config.backups().directory();
-        this.prefix =
-                "trireme-%s-%s-"
-                        .formatted(
-                                config.name(),
-                                cluster.substring(
-                                        0, Math.min(cluster.length(), CLUSTER_ID_LENGTH)));
+        this.prefix = "trireme-%s-%s-".formatted(config.name(), cluster);
     }
 
     Path file(Instant time) {
@@ -77,14 +79,28 @@ public final class BackupDirectory {
         }
     }
 
-    /** Deletes the oldest backups, but never the one just verified, whatever the clock has done. */
+    /**
+     * Deletes the oldest backups, but never the one just verified, whatever the clock has done. If
+     * that one has no sealed secrets, the last backup that has them stays too.
+     */
     void retain(int count, Path verified) throws IOException {
         var others =
                 own().stream().map(Entry::file).filter(file -> !file.equals(verified)).toList();
-        for (Path file : others.subList(0, Math.max(0, others.size() - (count - 1)))) {
+        var expired = new ArrayList<>(others.subList(0, Math.max(0, others.size() - (count - 1))));
+        if (!isSealed(verified)) {
+            others.reversed().stream()
+                    .filter(BackupDirectory::isSealed)
+                    .findFirst()
+                    .ifPresent(expired::remove);
+        }
+        for (Path file : expired) {
             Files.deleteIfExists(SealedSecrets.beside(file));
             Files.deleteIfExists(file);
         }
+    }
+
+    private static boolean isSealed(Path backup) {
+        return Files.exists(SealedSecrets.beside(backup));
     }
 
     /** Deletes what this server was writing when it was killed. */

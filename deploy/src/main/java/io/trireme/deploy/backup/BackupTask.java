@@ -7,16 +7,13 @@ import io.trireme.store.Store;
 import io.trireme.store.backup.BackupReader;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 
 /** Takes one scheduled backup: checks the free space, writes, verifies, and deletes old ones. */
 final class BackupTask {
-    /** The least that a backup leaves free on the store's disk, and on another. */
-    private static final long STORE_RESERVE_BYTES = 1L << 30;
-
-    private static final long OTHER_RESERVE_BYTES = 64L << 20;
+    /** The least that a backup leaves free. A disk other than the store's may be the system's. */
+    private static final long RESERVE_BYTES = 1L << 30;
 
     /** The free space of a directory's file system. */
     interface FreeSpace {
@@ -42,14 +39,11 @@ final class BackupTask {
         directory.deleteUnfinished();
         // The store first writes a temporary copy to its own disk.
         long storeBytes = store.space().inUseBytes();
-        long reserve = Math.max(STORE_RESERVE_BYTES, 2 * storeBytes);
+        long reserve = Math.max(RESERVE_BYTES, 2 * storeBytes);
         requireSpace(config.dataDir(), storeBytes, reserve);
         try (var file = NewFile.begin(directory.file(now))) {
             try (Backup backup = store.backup()) {
-                boolean sameDisk =
-                        Files.getAttribute(target, "unix:dev")
-                                .equals(Files.getAttribute(config.dataDir(), "unix:dev"));
-                requireSpace(target, backup.sizeBytes(), sameDisk ? reserve : OTHER_RESERVE_BYTES);
+                requireSpace(target, backup.sizeBytes(), reserve);
                 file.write(backup.content()::transferTo);
             }
             // A server that is cut off must not replace good backups with copies of a stale state.

@@ -14,9 +14,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 
 /** Lists the scheduled backups on this machine. */
@@ -39,7 +39,8 @@ public final class StoreBackupsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         var servers = cluster.serversHere();
-        var rows = new ArrayList<Row>();
+        // Servers may share a directory.
+        var rows = new TreeSet<>(Comparator.comparing(Row::time).thenComparing(Row::file));
         for (ServerConfig server : servers) {
             for (var backup : new BackupDirectory(server).all()) {
                 Path file = backup.file();
@@ -51,7 +52,6 @@ public final class StoreBackupsCommand implements Callable<Integer> {
                                 Files.exists(SealedSecrets.beside(file))));
             }
         }
-        rows.sort(Comparator.comparing(Row::time));
         PrintWriter out = spec.commandLine().getOut();
         if (output.isJson()) {
             output.print(out, Map.of("backups", rows));

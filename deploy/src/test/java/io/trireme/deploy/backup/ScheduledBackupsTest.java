@@ -83,7 +83,7 @@ final class ScheduledBackupsTest {
                 List.of(
                         "notes",
                         "trireme-s-other-20200101T000000Z.backup",
-                        "trireme-s-memory-20200101T000000Z.backup.123.part")) {
+                        "trireme-s-cd69b495-20200101T000000Z.backup.123.part")) {
             Files.createFile(directory.resolve(name));
         }
         var backups = backups(store);
@@ -95,10 +95,10 @@ final class ScheduledBackupsTest {
         assertEquals(
                 List.of(
                         "notes",
-                        "trireme-s-memory-20300101T060000Z.backup",
-                        "trireme-s-memory-20300101T060000Z.backup.secrets",
-                        "trireme-s-memory-20300101T120000Z.backup",
-                        "trireme-s-memory-20300101T120000Z.backup.secrets",
+                        "trireme-s-cd69b495-20300101T060000Z.backup",
+                        "trireme-s-cd69b495-20300101T060000Z.backup.secrets",
+                        "trireme-s-cd69b495-20300101T120000Z.backup",
+                        "trireme-s-cd69b495-20300101T120000Z.backup.secrets",
                         "trireme-s-other-20200101T000000Z.backup"),
                 files());
         assertMetric(backups, "secrets_sealed", 1);
@@ -111,7 +111,7 @@ final class ScheduledBackupsTest {
 
         backups.backUp();
 
-        assertEquals("trireme-s-memory-20291231T180000Z.backup", files().getFirst());
+        assertEquals("trireme-s-cd69b495-20291231T180000Z.backup", files().getFirst());
         assertEquals(2, files().size());
     }
 
@@ -152,7 +152,7 @@ final class ScheduledBackupsTest {
 
         backups.backUp();
 
-        assertEquals(List.of("trireme-s-memory-20300101T000000Z.backup"), files());
+        assertEquals(List.of("trireme-s-cd69b495-20300101T000000Z.backup"), files());
         assertMetric(backups, "secrets_sealed", 0);
     }
 
@@ -171,5 +171,44 @@ final class ScheduledBackupsTest {
                 ScheduledBackups.start(config("--backup-interval=0"), store, () -> now)) {
             assertMetric(backups, "interval_seconds", 0);
         }
+    }
+
+    @Test
+    void backupsOfAClusterWithASimilarIdStay() throws IOException {
+        now = now.plus(backups(store, "--cluster-id=production-1").backUp());
+        List<String> old = files();
+
+        backups(store, "--cluster-id=production-2", "--backup-retention=1").backUp();
+
+        assertEquals(4, files().size());
+        assertTrue(files().containsAll(old));
+    }
+
+    @Test
+    void lastSealedBackupStaysWhileNewOnesCannotBeSealed() throws IOException {
+        var backups = backups(store, "--backup-retention=1");
+        now = now.plus(backups.backUp());
+        List<String> sealed = files();
+        Files.delete(RecoveryKey.file(root));
+
+        now = now.plus(backups.backUp());
+        backups.backUp();
+
+        assertEquals(3, files().size());
+        assertEquals(sealed, files().subList(0, 2));
+    }
+
+    @Test
+    void backupLeavesTheReserveOnItsOwnDiskToo() throws IOException {
+        var config = config();
+        var task =
+                new BackupTask(
+                        config,
+                        store,
+                        path -> path.equals(config.dataDir()) ? freeBytes : 1L << 30);
+
+        assertEquals(RETRY, new ScheduledBackups(config, task, () -> now).backUp());
+
+        assertEquals(List.of(), files());
     }
 }
