@@ -1,0 +1,118 @@
+package io.trireme.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The .deb's maintainer scripts and the launcher, below a DPKG_ROOT with a space in its name. */
+@Timeout(60)
+final class PackageScriptsTest {
+    private Path root;
+    private Path home;
+
+    private record Ended(int code, List<String> lines) {}
+
+    @BeforeEach
+    void chooseRoot(@TempDir Path directory) throws IOException {
+        root = directory.toRealPath().resolve("a root");
+        home = root.resolve("opt/trireme");
+    }
+
+    /** Replaces the files as dpkg does. The runtime prints its build and its arguments. */
+    private void unpack(String build) throws IOException {
+        write("bin/trireme", Files.readString(Path.of("packaging/trireme")));
+        write("lib/launch.sh", Files.readString(Path.of("packaging/launch.sh")));
+        write("lib/a.jar", build);
+        write("runtime/bin/java", "#!/bin/sh\nprintf '%s\\n' " + build + " \"$@\"\nexit 78\n");
+    }
+
+    private void write(String name, String text) throws IOException {
+        Path file = home.resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.deleteIfExists(file);
+        assertTrue(Files.writeString(file, text).toFile().setExecutable(true));
+    }
+
+    private Ended run(String... command) throws IOException, InterruptedException {
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("DPKG_ROOT", root.toString());
+        var process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        return new Ended(process.waitFor(), output.lines().toList());
+    }
+
+    private void maintain(String script, String action) throws Exception {
+        var ended = run("sh", "packaging/debian/" + script, action);
+        assertEquals(0, ended.code(), ended::toString);
+    }
+
+    /** Returns the directory from which processes start. */
+    private Path install(String build) throws Exception {
+        unpack(build);
+        maintain("postinst", "configure");
+        return home.resolve("builds/current").toRealPath();
+    }
+
+    @Test
+    void launcherRunsTheConfiguredBuildWithTheArgumentsAndExitCode() throws Exception {
+        Path build = install("one");
+        unpack("two");
+
+        var ended = run("bash", home + "/bin/trireme", "status", "--", "a  *", "");
+
+        assertEquals(78, ended.code(), ended::toString);
+        assertEquals("one", ended.lines().getFirst());
+        assertTrue(ended.lines().contains("-Dtrireme.home=" + home), ended::toString);
+        assertEquals(
+                List.of(build + "/lib/a.jar", Trireme.class.getName(), "status", "--", "a  *", ""),
+                ended.lines().subList(ended.lines().indexOf("-cp") + 1, ended.lines().size()));
+    }
+
+    @Test
+    void upgradeKeepsThePreviousBuildAndDeletesUnusedOnes() throws Exception {
+        Path first = install("one");
+        Path second = install("two");
+        maintain("prerm", "upgrade");
+
+        Path third = install("three");
+
+        assertFalse(Files.exists(first));
+        assertEquals("two", Files.readString(second.resolve("lib/a.jar")));
+        assertEquals("three", Files.readString(third.resolve("lib/a.jar")));
+    }
+
+    @Test
+    void purgeKeepsDataAndKeys() throws Exception {
+        Path store = Files.createDirectories(root.resolve("var/lib/trireme/store"));
+        Path pki = Files.createDirectories(root.resolve("etc/trireme/pki"));
+        install("one");
+
+        maintain("prerm", "remove");
+        maintain("postrm", "remove");
+        maintain("postrm", "purge");
+
+        assertFalse(Files.exists(home.resolve("builds")));
+        assertTrue(Files.exists(store) && Files.exists(pki));
+    }
+
+    @Test
+    void firstInstallationOverAnotherIsRejected() throws Exception {
+        maintain("preinst", "install");
+        write("trireme", "");
+
+        assertEquals(1, run("sh", "packaging/debian/preinst", "install").code());
+        maintain("preinst", "upgrade");
+    }
+}
