@@ -143,4 +143,21 @@ final class SetAddressIT {
 
         assertEquals(before, Files.readString(file("server-1")));
     }
+
+    @Test
+    void hostNameIsRejectedBeforeAnyChangeIfItWouldBecomeTheNodeIp() throws IOException {
+        LocalCluster.forThisProcess(directory, 1);
+        Files.writeString(directory.resolve("server-1/agent.env"), "OPTIONS=--node-ip=127.0.0.1\n");
+
+        command.assertSaid(
+                78,
+                "must be an IP address",
+                "set-address",
+                "new.example",
+                "--force",
+                "--config=" + file("server-1"));
+
+        assertFalse(Issued.read(config("server-1").apiCertificate()).covers("new.example"));
+        assertEquals("127.0.0.1", config("server-1").raftBind().host());
+    }
 }

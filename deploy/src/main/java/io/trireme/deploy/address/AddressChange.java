@@ -2,6 +2,8 @@ package io.trireme.deploy.address;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.names.IpAddress;
+import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.StoreSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigText;
@@ -22,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
@@ -66,10 +69,17 @@ public final class AddressChange {
         ConfigText before = ConfigText.read(file);
         ConfigText after = edit(before);
         ServerConfig moved = after.load();
+        Map<Path, String> siblings = editSiblings();
+        if (!dryRun && !Files.isWritable(file.toRealPath().getParent())) {
+            throw new ConfigException(
+                    "this user cannot replace " + file + "; run the command as root");
+        }
         addToCertificates(now);
         updateMembership(moved, limit);
-        for (String name : SIBLINGS) {
-            updateSibling(file.resolveSibling(name));
+        for (var sibling : siblings.entrySet()) {
+            write(sibling.getKey(), sibling.getValue());
+            report.accept(
+                    sibling.getKey().toString(), host + " in place of " + config.raftBind().host());
         }
         if (!after.equals(before)) {
             write(file, after.text());
@@ -170,16 +180,27 @@ public final class AddressChange {
         report.accept("membership", config.name() + " at " + address);
     }
 
-    private void updateSibling(Path settings) throws IOException {
-        if (Files.exists(settings)) {
-            String before = Files.readString(settings);
+    /** The new text of each sibling file that changes. */
+    private Map<Path, String> editSiblings() throws IOException {
+        var edited = new LinkedHashMap<Path, String>();
+        for (Path sibling :
+                SIBLINGS.stream().map(file::resolveSibling).filter(Files::exists).toList()) {
+            String before = TextFiles.read(sibling);
             String after = replaceHost(before, config.raftBind().host(), host);
-            if (!after.equals(before)) {
-                write(settings, after);
-                report.accept(
-                        settings.toString(), host + " in place of " + config.raftBind().host());
+            if (after.equals(before)) {
+                continue;
             }
+            if (IpAddress.findStrict(host).isEmpty()
+                    && Pattern.compile("(?i)node.ip[= ]\"?" + Pattern.quote(host))
+                            .matcher(after)
+                            .find()) {
+                throw new ConfigException(
+                        "--node-ip in %s must be an IP address, which %s is not"
+                                .formatted(sibling, host));
+            }
+            edited.put(sibling, after);
         }
+        return edited;
     }
 
     /**

@@ -64,7 +64,7 @@ public final class Membership {
         config.etcd().ifPresent(etcd -> addresses.putAll(etcd.members()));
         for (var member : known(config)) {
             member.clientUrl()
-                    .flatMap(url -> HostPort.parse(url.replaceFirst("^https://", "")))
+                    .flatMap(HostPort::parse)
                     .ifPresent(address -> addresses.put(member.id(), address));
         }
         return addresses;

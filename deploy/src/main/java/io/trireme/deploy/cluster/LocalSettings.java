@@ -31,18 +31,15 @@ public final class LocalSettings {
             ConfigText before = ConfigText.read(cluster.configurationFile(server.name()));
             ConfigText after = before;
             for (String key : unset) {
+                if (!before.entries().containsKey(key)) {
+                    // An entry without a value is rejected only if its key is unknown.
+                    var _ = before.put(key, key + ":").load();
+                }
                 after = after.remove(key);
             }
             for (var setting : set.entrySet()) {
-                String value = setting.getValue();
-                boolean list =
-                        value.startsWith("[") && value.endsWith("]") && value.lines().count() == 1;
-                after =
-                        after.put(
-                                setting.getKey(),
-                                setting.getKey()
-                                        + ": "
-                                        + (list ? value : ConfigText.scalar(value)));
+                String key = setting.getKey();
+                after = after.put(key, key + ": " + ConfigText.value(setting.getValue()));
             }
             if (!after.equals(before)) {
                 var _ = after.load();

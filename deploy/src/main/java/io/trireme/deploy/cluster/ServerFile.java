@@ -115,8 +115,9 @@ final class ServerFile {
                         .formatted(
                                 server.name(),
                                 layout.clusterId(),
-                                folder.resolve(server.name()).resolve("data"),
-                                folder.resolve("pki"),
+                                ConfigText.scalar(
+                                        folder.resolve(server.name()).resolve("data").toString()),
+                                ConfigText.scalar(cluster.pkiFolder().toString()),
                                 addresses(layout, Member::raft),
                                 cluster.apiBind(server),
                                 server.etcd().orElseThrow(),

@@ -1,23 +1,27 @@
 package io.trireme.deploy.config;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.trireme.api.text.TextFiles;
 
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.nodes.CollectionNode;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -35,19 +39,35 @@ public record ConfigText(Path file, String text) {
     private static final Pattern PLAIN =
             Pattern.compile("[A-Za-z0-9/]([A-Za-z0-9._/:=-]*[A-Za-z0-9])?");
 
+    /** The numbers and booleans that YAML reads as they are written, unlike 010, 1:30 or off. */
+    private static final Pattern CANONICAL = Pattern.compile("true|false|0|[1-9][0-9]*");
+
     public static ConfigText read(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        boolean utf16 = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe;
-        return new ConfigText(
-                file,
-                new String(bytes, utf16 ? StandardCharsets.UTF_16 : UTF_8).replace("\uFEFF", ""));
+        return new ConfigText(file, TextFiles.read(file));
     }
 
     /** A text as a YAML scalar. */
     public static String scalar(String value) {
-        return PLAIN.matcher(value).matches()
+        boolean plain =
+                PLAIN.matcher(value).matches()
+                        && new Resolver().resolve(NodeId.scalar, value, true).equals(Tag.STR);
+        return plain || CANONICAL.matcher(value).matches()
                 ? value
                 : JsonMapper.shared().writeValueAsString(value);
+    }
+
+    /** A text as a YAML value: unchanged if it is exactly one list in brackets, else a scalar. */
+    public static String value(String text) {
+        try {
+            return text.startsWith("[")
+                            && new Yaml().compose(new StringReader(text))
+                                    instanceof SequenceNode list
+                            && list.getEndMark().getIndex() == text.codePointCount(0, text.length())
+                    ? text
+                    : scalar(text);
+        } catch (YAMLException _) {
+            return scalar(text);
+        }
     }
 
     /** Replaces the value of a key, or of a key below another, if it exists. */
@@ -125,10 +145,21 @@ public record ConfigText(Path file, String text) {
     }
 
     private Optional<Node> root() {
+        // A space for each tab keeps the positions.
+        String spaced = text.replace('\t', ' ');
         try {
-            // A space for each tab keeps the positions.
-            return Optional.ofNullable(
-                    new Yaml().compose(new StringReader(text.replace('\t', ' '))));
+            // The node of an alias has the position of its anchor.
+            for (Event event : new Yaml().parse(new StringReader(spaced))) {
+                if (event instanceof AliasEvent alias) {
+                    throw new ConfigException(
+                            "%s cannot be edited; replace the alias *%s in line %d with its value"
+                                    .formatted(
+                                            file,
+                                            alias.getAnchor(),
+                                            alias.getStartMark().getLine() + 1));
+                }
+            }
+            return Optional.ofNullable(new Yaml().compose(new StringReader(spaced)));
         } catch (YAMLException e) {
             throw new ConfigException(file + " is not YAML: " + e.getMessage(), e);
         }
@@ -145,14 +176,14 @@ public record ConfigText(Path file, String text) {
                 : Optional.empty();
     }
 
-    /** The parser's end of a block collection lies behind the comments that follow it. */
+    /** The parser's end of a block lies behind the comments or line breaks that follow it. */
     private int end(Node node) {
         return switch (node) {
             case CollectionNode<?> flow when flow.getFlowStyle() == FlowStyle.FLOW ->
                     offset(node.getEndMark());
             case MappingNode mapping -> end(mapping.getValue().getLast().getValueNode());
             case SequenceNode sequence -> end(sequence.getValue().getLast());
-            default -> offset(node.getEndMark());
+            default -> text.substring(0, offset(node.getEndMark())).stripTrailing().length();
         };
     }
 

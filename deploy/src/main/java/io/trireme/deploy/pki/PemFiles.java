@@ -1,6 +1,7 @@
 package io.trireme.deploy.pki;
 
 import io.trireme.api.pem.Pem;
+import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.config.ConfigException;
 
 import org.bouncycastle.util.io.pem.PemObject;
@@ -61,10 +62,7 @@ final class PemFiles {
 
     /** The text of a file, which an editor may have saved with a byte order mark. */
     static String readText(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        boolean utf16 = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe;
-        return new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                .replace("\uFEFF", "");
+        return TextFiles.decode(Files.readAllBytes(file));
     }
 
     private static <T> T read(Path file, Function<byte[], T> reader) throws IOException {

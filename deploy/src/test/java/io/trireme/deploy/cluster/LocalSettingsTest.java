@@ -72,4 +72,26 @@ final class LocalSettingsTest {
 
         assertEquals(before, Files.readString(cluster.configurationFile("server-1")));
     }
+
+    @Test
+    void unsettingAnAbsentKeyFailsOnlyIfItIsUnknown() throws IOException {
+        var cluster = LocalCluster.forThisProcess(directory, 1);
+
+        assertFalse(LocalSettings.change(cluster, Map.of(), List.of("max-txn-ops", "controllers")));
+        var e =
+                assertThrows(
+                        ConfigException.class,
+                        () -> LocalSettings.change(cluster, Map.of(), List.of("max-txn-op")));
+        assertTrue(e.getMessage().contains("unknown key max-txn-op;"), e.getMessage());
+    }
+
+    @Test
+    void directoryNameIsNotReadAsYaml() throws IOException {
+        Path odd = directory.resolve("try #2: a");
+
+        var config = LocalCluster.forThisProcess(odd, 1).configuration("server-1");
+
+        assertEquals(odd.resolve("server-1/data"), config.dataDir());
+        assertEquals(odd.resolve("pki"), config.pkiDir());
+    }
 }
