@@ -49,6 +49,9 @@ final class SystemdServices implements Services {
         if (hasUnit(service)) {
             return;
         }
+        // A unit that names the link starts the new build once an upgrade has moved the link.
+        Path link = files.root().resolve("opt/trireme");
+        boolean linked = Files.exists(link) && Files.exists(home) && Files.isSameFile(link, home);
         // The server's unit hides the first directories, and systemd would interpret other
         // characters.
         if (!home.toString().matches("(?!/(home|root|tmp|var/tmp)(/|$))[\\w./+-]+")) {
@@ -63,7 +66,10 @@ final class SystemdServices implements Services {
         Files.createDirectories(ownUnit(service).getParent());
         MachineFiles.write(
                 ownUnit(service),
-                MARK + Files.readString(source).replace("/opt/trireme", home.toString()));
+                MARK
+                        + Files.readString(source)
+                                .replace(
+                                        "/opt/trireme", linked ? "/opt/trireme" : home.toString()));
         Files.setPosixFilePermissions(
                 ownUnit(service), PosixFilePermissions.fromString("rw-r--r--"));
     }

@@ -85,6 +85,21 @@ final class SystemdServicesTest {
     }
 
     @Test
+    void unitNamesTheLinkThatAnUpgradeMoves() throws Exception {
+        Path home = Path.of("./..");
+        Files.createSymbolicLink(
+                Files.createDirectory(root.resolve("opt")).resolve("trireme"), home.toRealPath());
+        try {
+            new SystemdServices(files, home, fake).start(Service.AGENT);
+        } finally {
+            Files.delete(root.resolve("opt/trireme"));
+        }
+
+        String unit = Files.readString(root.resolve("etc/systemd/system/trireme-agent.service"));
+        assertTrue(unit.contains("\nExecStart=/opt/trireme/"), unit);
+    }
+
+    @Test
     void unitOfTheDebIsOnlyEnabledAndDisabled() throws Exception {
         Path unit =
                 Files.createDirectories(root.resolve("lib/systemd/system"))
