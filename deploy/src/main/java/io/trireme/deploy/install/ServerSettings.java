@@ -2,6 +2,7 @@ package io.trireme.deploy.install;
 
 import io.trireme.api.names.IpRange;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ConfigText;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.JoinApi;
@@ -10,7 +11,6 @@ import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -130,15 +130,7 @@ final class ServerSettings {
      * @throws ConfigException naming the key that is wrong
      */
     ServerConfig validate() throws IOException {
-        Path file = Files.createTempFile("trireme-", ".yaml");
-        try {
-            return ServerConfig.load(Files.writeString(file, text()), List.of());
-        } catch (ConfigException e) {
-            throw new ConfigException(
-                    e.getMessage().replace(file.toString(), "the server's settings"), e);
-        } finally {
-            Files.delete(file);
-        }
+        return new ConfigText(Path.of("the server's settings"), text()).load();
     }
 
     /** The text of a configuration once its server has joined. */
