@@ -6,6 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -23,15 +24,18 @@ final class Rounds implements AutoCloseable {
         void run() throws InterruptedException;
     }
 
+    /** A round that returns the pause before the next one, or empty if it was the last. */
+    interface PacedRound {
+        Optional<Duration> run() throws InterruptedException;
+    }
+
     private final String name;
-    private final Duration pause;
-    private final Round round;
+    private final PacedRound round;
     private final Consumer<Throwable> onFault;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    private Rounds(String name, Duration pause, Round round, Consumer<Throwable> onFault) {
+    private Rounds(String name, PacedRound round, Consumer<Throwable> onFault) {
         this.name = name;
-        this.pause = pause;
         this.round = round;
         this.onFault = onFault;
     }
@@ -43,15 +47,30 @@ final class Rounds implements AutoCloseable {
      * @param pause before each round
      */
     static Rounds start(String name, Duration pause, Round round, Consumer<Throwable> onFault) {
-        var rounds = new Rounds(name, pause, round, onFault);
-        Thread.ofVirtual().name(name).start(rounds::run);
+        return startPaced(
+                name,
+                pause,
+                () -> {
+                    round.run();
+                    return Optional.of(pause);
+                },
+                onFault);
+    }
+
+    /** As {@link #start}, but only the first pause is fixed. */
+    static Rounds startPaced(
+            String name, Duration firstPause, PacedRound round, Consumer<Throwable> onFault) {
+        var rounds = new Rounds(name, round, onFault);
+        Thread.ofVirtual().name(name).start(() -> rounds.run(firstPause));
         return rounds;
     }
 
-    private void run() {
+    private void run(Duration firstPause) {
         try {
-            while (!closed.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
-                round.run();
+            Optional<Duration> pause = Optional.of(firstPause);
+            while (pause.isPresent()
+                    && !closed.await(pause.get().toNanos(), TimeUnit.NANOSECONDS)) {
+                pause = round.run();
             }
         } catch (InterruptedException | RocksRows.ClosedException e) {
             LOG.atDebug().addKeyValue("thread", name).setCause(e).log("the member stopped");

@@ -28,9 +28,6 @@ import java.util.function.Supplier;
 final class VersionUpgrade {
     private static final Logger LOG = LoggerFactory.getLogger(VersionUpgrade.class);
 
-    /** Short, so that a new cluster has its version before it has clients. */
-    private static final Duration INTERVAL = Duration.ofMillis(100);
-
     private final RaftMember member;
     private final Supplier<ClusterVersion> version;
     private final Function<Command, CommandOutcome> proposer;
@@ -44,12 +41,21 @@ final class VersionUpgrade {
         this.proposer = proposer;
     }
 
-    /** Starts raising the version whenever that is due. */
+    /** Starts raising the version when that is due. The thread ends at this build's version. */
     Rounds watch(String self, Consumer<Throwable> onFault) {
-        return Rounds.start("store-" + self + "-version", INTERVAL, () -> round(self), onFault);
+        long started = System.nanoTime();
+        return Rounds.startPaced(
+                "store-" + self + "-version",
+                VersionPlan.PAUSE_MIN,
+                () -> {
+                    raiseIfDue(self);
+                    return VersionPlan.findPause(
+                            version.get(), Duration.ofNanos(System.nanoTime() - started));
+                },
+                onFault);
     }
 
-    private void round(String self) {
+    private void raiseIfDue(String self) {
         if (version.get().isAtLeast(ClusterVersion.CURRENT) || !member.leadership().leads()) {
             return;
         }
@@ -60,7 +66,7 @@ final class VersionUpgrade {
             }
             List<Member> members = member.members().all();
             VersionPlan plan = askAll(members);
-            if (plan.isDue() && !version.get().isAtLeast(plan.target())) {
+            if (plan.isDue(version.get())) {
                 raise(members, plan.target());
             }
         } catch (IOException | StoreException e) {

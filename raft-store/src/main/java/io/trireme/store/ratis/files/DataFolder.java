@@ -32,7 +32,6 @@ public final class DataFolder {
     private static final String MEMBER = "member ";
     private static final String DIFFERS = "differs";
     private static final String REMOVED = "removed";
-
     private static final String FOUNDER = "founder";
 
     private final Path root;
@@ -48,7 +47,6 @@ public final class DataFolder {
      */
     public static DataFolder open(StoreConfig config) {
         var folder = new DataFolder(config.dataFolder());
-
         try {
             // The values, Secrets among them, are for this user alone.
             Files.createDirectories(

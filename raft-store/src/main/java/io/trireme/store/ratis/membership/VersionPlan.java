@@ -5,8 +5,10 @@ import static java.util.Comparator.naturalOrder;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.transport.MemberVersion;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /**
@@ -15,6 +17,24 @@ import java.util.SortedMap;
  * @param members the reports of all members by name, learners included
  */
 public record VersionPlan(SortedMap<String, MemberVersion> members) {
+    /** Short, so that a new cluster has its version before it has clients. */
+    public static final Duration PAUSE_MIN = Duration.ofMillis(100);
+
+    /** A cluster may run mixed builds for days, and each check calls every member. */
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
+
+    /**
+     * The pause before a member's next check, a hundredth of its uptime; empty if its build has
+     * nothing left to raise.
+     */
+    public static Optional<Duration> findPause(ClusterVersion cluster, Duration uptime) {
+        long millis =
+                Math.clamp(uptime.toMillis() / 100, PAUSE_MIN.toMillis(), PAUSE_MAX.toMillis());
+        return cluster.isAtLeast(ClusterVersion.CURRENT)
+                ? Optional.empty()
+                : Optional.of(Duration.ofMillis(millis));
+    }
+
     /** The highest version that every member supports. */
     public ClusterVersion target() {
         return members.values().stream()
@@ -23,10 +43,16 @@ public record VersionPlan(SortedMap<String, MemberVersion> members) {
                 .orElseThrow();
     }
 
-    /** Whether to raise it without an operator. A new cluster has no build to roll back to. */
-    public boolean isDue() {
-        return members.values().stream().allMatch(MemberVersion::founder)
-                || members.values().stream().allMatch(MemberVersion::settled);
+    /**
+     * Whether to raise it without an operator. A new cluster has no build to roll back to. Founders
+     * stay founders, so a cluster counts as new only until its first raise.
+     */
+    public boolean isDue(ClusterVersion cluster) {
+        boolean isNew =
+                cluster.equals(ClusterVersion.INITIAL)
+                        && members.values().stream().allMatch(MemberVersion::founder);
+        return !cluster.isAtLeast(target())
+                && (isNew || members.values().stream().allMatch(MemberVersion::settled));
     }
 
     /** The members that do not support a version. */

@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.ratis.transport.MemberVersion;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,14 +33,35 @@ class VersionPlanTest {
 
     @Test
     void anUpgradedClusterWaitsForEveryMember() {
-        assertFalse(plan(SETTLED, STARTED).isDue());
-        assertFalse(plan(FOUNDER, STARTED).isDue());
-        assertTrue(plan(SETTLED, SETTLED).isDue());
+        assertFalse(plan(SETTLED, STARTED).isDue(INITIAL));
+        assertFalse(plan(FOUNDER, STARTED).isDue(INITIAL));
+        assertTrue(plan(SETTLED, SETTLED).isDue(INITIAL));
     }
 
     @Test
     void aNewClusterDoesNotWait() {
-        assertTrue(plan(FOUNDER, FOUNDER).isDue());
+        assertTrue(plan(FOUNDER, FOUNDER).isDue(INITIAL));
+    }
+
+    @Test
+    void foundersWaitInALaterUpgrade() {
+        var next = new ClusterVersion(CURRENT.value() + 1);
+        var upgraded = new MemberVersion(INITIAL, next, false, true);
+        var settled = new MemberVersion(INITIAL, next, true, true);
+        assertFalse(plan(upgraded, upgraded).isDue(CURRENT));
+        assertTrue(plan(settled, settled).isDue(CURRENT));
+        assertFalse(plan(settled, settled).isDue(next));
+    }
+
+    @Test
+    void checksSlowDownAndEndAtTheCurrentVersion() {
+        assertEquals(
+                Optional.of(Duration.ofMillis(100)),
+                VersionPlan.findPause(INITIAL, Duration.ofSeconds(3)));
+        assertEquals(
+                Optional.of(Duration.ofSeconds(5)),
+                VersionPlan.findPause(INITIAL, Duration.ofDays(1)));
+        assertEquals(Optional.empty(), VersionPlan.findPause(CURRENT, Duration.ZERO));
     }
 
     @Test
