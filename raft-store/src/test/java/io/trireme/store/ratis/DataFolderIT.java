@@ -26,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -152,11 +154,31 @@ class DataFolderIT {
     void aTornManifestLosesNothing() throws IOException {
         StoreConfig config = writeSome(50);
         Path file = named(config.dataFolder().resolve("state"), "MANIFEST");
-        // The record of the flush is about the second half; a crash cannot tear those before it.
-        truncate(file, Files.size(file) * 3 / 4);
+        truncate(file, middleOfFlushRecord(file));
         try (var store = open(config)) {
             assertEquals(51, store.currentRevision().value());
         }
+    }
+
+    /**
+     * The flush has the longest record. Those before it were synced when the database opened, so a
+     * crash cannot tear them. Each begins with a checksum (4 bytes), a length (2) and a type (1).
+     */
+    private static long middleOfFlushRecord(Path manifest) throws IOException {
+        var bytes = ByteBuffer.wrap(Files.readAllBytes(manifest)).order(ByteOrder.LITTLE_ENDIAN);
+        int longest = 0;
+        long middle = 0;
+        int start = 0;
+        while (start < bytes.limit()) {
+            int size = 7 + Short.toUnsignedInt(bytes.getShort(start + 4));
+            if (size > longest) {
+                longest = size;
+                middle = start + size / 2L;
+            }
+            start += size;
+        }
+        assertEquals(bytes.limit(), start);
+        return middle;
     }
 
     @Test

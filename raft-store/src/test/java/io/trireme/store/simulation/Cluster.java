@@ -20,6 +20,7 @@ final class Cluster {
 
     private static final int HEARTBEAT_MILLIS = 80;
     private static final int LEASE_ROUND_MILLIS = 250;
+    private static final int EXPIRY_STALL_MILLIS_MAX = 1_000;
     private static final int APPLY_MILLIS_MAX = 12;
     private static final int LAGGING_APPLY_MILLIS_MAX = 300;
     private static final int LAGGING_ONE_IN = 6;
@@ -231,7 +232,7 @@ final class Cluster {
         for (Replica replica : replicas) {
             if (replica.up() && (replica.id() == leader || random.nextInt(8) == 0)) {
                 for (Lease lease : replica.leases().over(4)) {
-                    propose(replica, new Command.ExpireLease(lease.id(), lease.renewedAt()));
+                    proposeExpiry(replica, lease);
                 }
                 for (Lease lease : replica.leases().unnoted(1)) {
                     propose(
@@ -242,6 +243,20 @@ final class Cluster {
             }
         }
         queue.schedule(LEASE_ROUND_MILLIS, "lease round", leader, this::expireLeases);
+    }
+
+    /** Half of them stall first; otherwise hardly any run has a renewal overtake an expiry. */
+    private void proposeExpiry(Replica replica, Lease lease) {
+        var expiry = new Command.ExpireLease(lease.id(), lease.renewedAt());
+        if (healed || random.nextBoolean()) {
+            propose(replica, expiry);
+        } else {
+            queue.schedule(
+                    1 + random.nextInt(EXPIRY_STALL_MILLIS_MAX),
+                    "stalled expiry",
+                    replica,
+                    () -> propose(replica, expiry));
+        }
     }
 
     /** A member's own proposal, which it makes again in another form if it is lost. */

@@ -86,7 +86,7 @@ class GroupedEntriesTest {
     }
 
     private static List<Entry> entries(RandomGenerator random) {
-        var workload = new Workload(new Model(() -> 0, new Coverage()), random, false);
+        var workload = new Workload(new Model(() -> 0, new Coverage()), random);
         long[] sequences = new long[CLIENTS];
         List<Entry> entries = new ArrayList<>();
         while (entries.size() < ENTRIES) {

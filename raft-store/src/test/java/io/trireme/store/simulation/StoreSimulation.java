@@ -67,8 +67,7 @@ final class StoreSimulation {
         this.cluster = new Cluster(parts, log, steps, limits);
         this.checks = new ReplicaChecks(model, random);
         this.adversary = new Adversary(parts, cluster);
-        // A search for a planted defect does not spend its seeds on the cluster version.
-        this.workload = new Workload(model, random, steps.equals(ReplicaSteps.CORRECT));
+        this.workload = new Workload(model, random);
         this.crowded = random.nextInt(CROWDED_ONE_IN) == 0;
         for (int i = 0; i < CLIENTS; i++) {
             int node = Cluster.REPLICAS + i;

@@ -36,11 +36,9 @@ final class Workload {
 
     private final Model model;
     private final RandomGenerator random;
-    private final boolean raisesVersion;
     private long values;
 
-    Workload(Model model, RandomGenerator random, boolean raisesVersion) {
-        this.raisesVersion = raisesVersion;
+    Workload(Model model, RandomGenerator random) {
         this.model = model;
         this.random = random;
     }
@@ -86,7 +84,7 @@ final class Workload {
                             ? new Command.RaiseAlarm(member())
                             : new Command.DisarmAlarm(member());
             case 9 ->
-                    raisesVersion && random.nextInt(8) == 0
+                    random.nextInt(8) == 0
                             ? new Command.RaiseVersion(
                                     new ClusterVersion(
                                             1 + random.nextInt(ClusterVersion.CURRENT.value())))
