@@ -179,32 +179,48 @@ public final class CertificateAuthority {
             Supplier<KeyPair> keys)
             throws IOException {
         files.recover();
-        var names = new LinkedHashSet<String>();
-        subject.addresses().forEach(address -> names.add(canonical(address)));
         var action = Issued.Action.CREATED;
         if (files.exist()) {
             var old = PemFiles.readCertificate(files.certificate());
-            if (keepNames && isOf(old, subject)) {
-                names.addAll(addressesOf(old));
-            }
             if (isOf(old, subject)
-                    && addressesOf(old).equals(names)
+                    && addressesOf(old).equals(namesFor(files, subject, keepNames))
                     && isUsable(old, PemFiles.readPrivateKey(files.key()), now)) {
                 return Issued.of(files.certificate(), Issued.Action.KEPT, old);
             }
             action = Issued.Action.RENEWED;
         }
         var pair = keys.get();
-        var named =
-                new Subject(
-                        subject.commonName(),
-                        subject.organizations(),
-                        List.copyOf(names),
-                        subject.server(),
-                        subject.client());
-        var issued = sign(named, pair, now);
-        files.replace(List.of(issued), pair.getPrivate());
+        var issued =
+                files.replace(
+                        pair.getPrivate(),
+                        () -> {
+                            var named =
+                                    new Subject(
+                                            subject.commonName(),
+                                            subject.organizations(),
+                                            List.copyOf(namesFor(files, subject, keepNames)),
+                                            subject.server(),
+                                            subject.client());
+                            return List.of(sign(named, pair, now));
+                        });
         return Issued.of(files.certificate(), action, issued);
+    }
+
+    /**
+     * The subject's addresses, and those to keep from its present certificate, even if the key is
+     * lost.
+     */
+    private static Set<String> namesFor(CertificateFiles files, Subject subject, boolean keepNames)
+            throws IOException {
+        var names = new LinkedHashSet<String>();
+        subject.addresses().forEach(address -> names.add(canonical(address)));
+        if (keepNames && Files.exists(files.certificate())) {
+            var old = PemFiles.readCertificate(files.certificate());
+            if (isOf(old, subject)) {
+                names.addAll(addressesOf(old));
+            }
+        }
+        return names;
     }
 
     private boolean isUsable(X509Certificate issued, PrivateKey issuedKey, Instant now) {

@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.PrivateKey;
@@ -35,15 +36,26 @@ public record CertificateFiles(Path certificate, Path key) {
         return certificate.resolveSibling(certificate.getFileName() + ".next");
     }
 
-    void replace(List<X509Certificate> chain, PrivateKey newKey) throws IOException {
+    /** Signs the chain that replaces the present one. */
+    interface Signer {
+        List<X509Certificate> sign() throws IOException;
+    }
+
+    /**
+     * Replaces both files and returns the new leaf. The signer runs under the lock, so the names
+     * that it reads from the present certificate include those that another writer has added.
+     */
+    X509Certificate replace(PrivateKey newKey, Signer signer) throws IOException {
         try (var _ = lock()) {
             finish();
+            List<X509Certificate> chain = signer.sign();
             PemFiles.write(
                     staged(),
                     chain.stream().map(PemFiles::certificate).collect(Collectors.joining()),
                     false);
             PemFiles.write(key, PemFiles.privateKey(newKey), true);
             DurableFile.rename(staged(), certificate);
+            return chain.getFirst();
         }
     }
 
@@ -72,7 +84,13 @@ public record CertificateFiles(Path certificate, Path key) {
         PROCESS_LOCK.lock();
         FileChannel channel = null;
         try {
-            channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            // Root would give away the target of a link.
+            channel =
+                    FileChannel.open(
+                            file,
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.WRITE,
+                            LinkOption.NOFOLLOW_LINKS);
             DurableFile.copyOwner(file.getParent(), file);
             channel.lock();
         } catch (IOException | RuntimeException e) {

@@ -104,14 +104,26 @@ public record CertificateRenewal(CertificateFiles ca, CertificateFiles files) {
                             + ca.certificate()
                             + " was created");
         }
-        var chain = new ArrayList<>(PemFiles.readCertificates(files.certificate()));
         KeyPair pair =
-                chain.getFirst().getPublicKey().getAlgorithm().equals("RSA")
+                PemFiles.readCertificate(files.certificate())
+                                .getPublicKey()
+                                .getAlgorithm()
+                                .equals("RSA")
                         ? CertificateAuthority.newRsaKeyPair()
                         : CertificateAuthority.newKeyPair();
-        chain.set(0, issuer.signed(successor(chain.getFirst(), pair, addresses, now)));
-        files.replace(chain, pair.getPrivate());
-        return Issued.of(files.certificate(), Issued.Action.RENEWED, chain.getFirst());
+        X509Certificate renewed =
+                files.replace(
+                        pair.getPrivate(),
+                        () -> {
+                            var chain =
+                                    new ArrayList<>(PemFiles.readCertificates(files.certificate()));
+                            chain.set(
+                                    0,
+                                    issuer.signed(
+                                            successor(chain.getFirst(), pair, addresses, now)));
+                            return chain;
+                        });
+        return Issued.of(files.certificate(), Issued.Action.RENEWED, renewed);
     }
 
     private static X509v3CertificateBuilder successor(
