@@ -7,6 +7,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
 
 /** The output of {@code store member}: sentences and a table, or one JSON document. */
 record MemberReport(PrintWriter out, boolean json) {
@@ -46,6 +47,12 @@ record MemberReport(PrintWriter out, boolean json) {
         return learner ? "learner" : "voter";
     }
 
+    private static Optional<String> findId(Listed listed) {
+        return listed.number() == MemberPreview.NO_ID
+                ? Optional.empty()
+                : Optional.of(Long.toHexString(listed.number()));
+    }
+
     private void print(List<Listed> members, boolean dryRun) {
         if (json) {
             printJson(members, dryRun);
@@ -62,7 +69,7 @@ record MemberReport(PrintWriter out, boolean json) {
             Member member = listed.member();
             list.addObject()
                     .put("name", member.id())
-                    .put("id", Long.toHexString(listed.number()))
+                    .put("id", findId(listed).orElse(null))
                     .put("peer", member.address())
                     .put("clientUrl", member.clientUrl().orElse(null))
                     .put("learner", member.learner());
@@ -78,7 +85,7 @@ record MemberReport(PrintWriter out, boolean json) {
             out.printf(
                     row,
                     member.id(),
-                    Long.toHexString(listed.number()),
+                    findId(listed).orElse("-"),
                     member.address(),
                     member.clientUrl().orElse("-"),
                     role(member.learner()));

@@ -92,7 +92,10 @@ public final class StoreMemberCommand implements Runnable {
             if (planned.isPresent()) {
                 requireName(planned.get(), name);
             }
-            Listed added = options.dryRun ? planned.orElseThrow() : add(client, address, !voter);
+            Listed added =
+                    options.dryRun
+                            ? planned.orElseGet(() -> MemberPreview.added(name, address, !voter))
+                            : add(client, address, !voter);
             var report = report(options.output);
             report.say(
                     "%s at %s %s added to the cluster as a %s."
@@ -165,7 +168,12 @@ public final class StoreMemberCommand implements Runnable {
             if (!learner.member().learner()) {
                 throw new ConfigException(name + " is already a voting member");
             }
-            List<Listed> after = change(client, options, via -> via.promote(learner.number()));
+            List<Listed> after =
+                    change(
+                            client,
+                            options,
+                            via -> via.promote(learner.number()),
+                            MemberPreview.promoted(members, learner));
             var report = report(options.output);
             report.say("%s %s promoted to a voting member.".formatted(name, options.verb()));
             report.changed(members, after, options.dryRun);
@@ -195,7 +203,11 @@ public final class StoreMemberCommand implements Runnable {
             List<Listed> members = client.list();
             Listed member = require(members, name);
             List<Listed> after =
-                    change(client, options, via -> via.update(member.number(), address));
+                    change(
+                            client,
+                            options,
+                            via -> via.update(member.number(), address),
+                            MemberPreview.moved(members, member, address));
             var report = report(options.output);
             report.say(
                     "The address of %s %s changed from %s to %s."
@@ -221,7 +233,12 @@ public final class StoreMemberCommand implements Runnable {
             if (!member.member().learner() && MemberReport.voters(members) == 1) {
                 throw new ConfigException("there is no other voting member");
             }
-            List<Listed> after = change(client, options, via -> via.remove(member.number()));
+            List<Listed> after =
+                    change(
+                            client,
+                            options,
+                            via -> via.remove(member.number()),
+                            MemberPreview.removed(members, member));
             var report = report(options.output);
             report.say(
                     "%s %s removed from the cluster permanently.".formatted(name, options.verb()));
@@ -259,22 +276,24 @@ public final class StoreMemberCommand implements Runnable {
         return new MemberReport(spec.commandLine().getOut(), output.isJson());
     }
 
-    /** Checks a change and, unless this is a dry run, makes it. */
-    private static <T> T change(MembersClient client, ChangeOptions options, Change<T> change)
+    /**
+     * Checks a change and, unless this is a dry run, makes it.
+     *
+     * @param preview the result of a dry run that the server cannot check
+     */
+    private <T> T change(MembersClient client, ChangeOptions options, Change<T> change, T preview)
             throws IOException {
         Optional<T> planned = check(client, options, change);
         try {
-            return options.dryRun ? planned.orElseThrow() : change.apply(client);
+            return options.dryRun ? planned.orElse(preview) : change.apply(client);
         } catch (MemberCallException e) {
             throw MemberConnection.ofChange(e);
         }
     }
 
-    /**
-     * Has the server check a change. Empty if it is too old for that and the change is to be made.
-     */
-    private static <T> Optional<T> check(
-            MembersClient client, ChangeOptions options, Change<T> change) throws IOException {
+    /** Has the server check a change. Empty if it is too old for that. */
+    private <T> Optional<T> check(MembersClient client, ChangeOptions options, Change<T> change)
+            throws IOException {
         try {
             return Optional.of(change.apply(client.dryRun()));
         } catch (MemberCallException e) {
@@ -282,9 +301,10 @@ public final class StoreMemberCommand implements Runnable {
                 throw new IOException(e.getMessage() + "; nothing was changed", e);
             }
             if (options.dryRun) {
-                throw new IOException(
-                        "the server is too old for --dry-run: whether it would accept the change is unknown",
-                        e);
+                var err = spec.commandLine().getErr();
+                err.println(
+                        "WARNING: the server is too old to check this change, and may still reject it.");
+                err.flush();
             }
             return Optional.empty();
         }
