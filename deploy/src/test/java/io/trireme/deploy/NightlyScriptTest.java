@@ -58,6 +58,7 @@ final class NightlyScriptTest {
                         "chaos FAILED",
                         "overload FAILED",
                         "restarts passed",
+                        "package passed",
                         "upgrade passed",
                         "random-faults passed"),
                 summary.stream()
