@@ -1,6 +1,6 @@
 /**
- * Names of the resource model: groups, versions, kinds and resources. The packages below hold what
- * the API server knows of a resource without any I/O: schemas, patches, selectors, codecs. No
- * thread, clock or random number is used anywhere in this module.
+ * Identifiers of the resource model: groups, versions, kinds and resources. The subpackages hold
+ * the parts of the API that need no I/O: schemas, patches, selectors and codecs. This module uses
+ * no thread, clock or random number.
  */
 package io.trireme.api;

@@ -1,6 +1,6 @@
 /**
- * Measurements of the whole system, on processes that {@code ./trireme up} starts, and of the store
- * alone. {@code Measurement} is pure; the others have a main method or serve those. See {@code
- * benchmarks/run}.
+ * Benchmarks of the whole system, on processes that {@code ./trireme up} starts, and of the store
+ * alone. {@code Measurement} is pure; the other classes are main classes or their helpers. See
+ * {@code benchmarks/run}.
  */
 package io.trireme.benchmarks;

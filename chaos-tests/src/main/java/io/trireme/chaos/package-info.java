@@ -1,6 +1,6 @@
 /**
- * Faults against real processes, and what clients saw of them: the cluster under test in {@code
- * cluster}, what clients did and whether it can be right in {@code history}. Scenarios are the
- * tests.
+ * Fault injection against real processes, checked from the clients' side. {@code cluster} holds the
+ * cluster under test, and {@code history} records and checks the clients' operations. The scenarios
+ * are the tests.
  */
 package io.trireme.chaos;

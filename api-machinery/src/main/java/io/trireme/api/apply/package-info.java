@@ -1,8 +1,8 @@
 /**
- * Server-side apply and the bookkeeping of field owners ({@code metadata.managedFields}), after
- * Kubernetes' structured merge: an object is a set of paths, a manager owns some of them, and
- * applying is merging, pruning what the manager gave up, and refusing what others own. Pure: time
- * comes in as text. Conversion between versions of a group is not done here; sets of other versions
- * are taken as they are.
+ * Server-side apply and field ownership ({@code metadata.managedFields}), following Kubernetes'
+ * structured merge. An object is a set of paths, and each manager owns some of them. An apply
+ * merges the object, prunes the fields that the manager dropped, and rejects conflicts with other
+ * managers. Pure: the time is passed in as text. This package does not convert between API
+ * versions; field sets of other versions are used unchanged.
  */
 package io.trireme.api.apply;

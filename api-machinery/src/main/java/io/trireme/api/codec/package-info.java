@@ -1,6 +1,6 @@
 /**
- * Bodies to objects and back. JSON is read as a stream with the schema at hand; YAML 1.1 is turned
- * into a JSON tree first, as a Kubernetes API server does. Every refusal has Kubernetes' own words.
- * Pure: no thread, no clock. Bodies are limited in depth here, in size where they are received.
+ * Decoding and encoding of bodies. JSON is parsed as a stream, guided by the schema. YAML 1.1 is
+ * first converted to a JSON tree, as in Kubernetes. Errors have Kubernetes' messages. Pure: no
+ * thread or clock. This package limits a body's depth; the receiver limits its size.
  */
 package io.trireme.api.codec;

@@ -1,8 +1,7 @@
 /**
- * Schemas of custom resources: what they say of a value ({@code StructuralSchema}), what they hold
- * against it ({@code ValueCheck}), what is wrong with themselves ({@code SchemaCheck}), and the
- * paths of columns and subresources ({@code JsonPath}). Pure, as all of this module. The rules of
- * the kind CustomResourceDefinition and of the kinds it makes stand in {@code api.kinds}; who
- * serves them, and when, is the registry's to decide.
+ * Schemas of custom resources: their structure ({@code StructuralSchema}), validation of values
+ * ({@code ValueCheck}), validation of the schema itself ({@code SchemaCheck}), and the paths of
+ * columns and subresources ({@code JsonPath}). Pure. The rules for CustomResourceDefinitions and
+ * their kinds are in {@code api.kinds}. The registry decides when they are served.
  */
 package io.trireme.api.custom;

@@ -1,6 +1,5 @@
 /**
- * What CustomResourceDefinitions make: the resources they declare, with schemas, rules and columns,
- * and what the server says in their status. Pure, as all of this module; who serves them, and when,
- * is the registry's to decide.
+ * The resources that a CustomResourceDefinition declares, with their schemas, rules and columns,
+ * and the definition's status. Pure. The registry decides when they are served.
  */
 package io.trireme.api.definition;

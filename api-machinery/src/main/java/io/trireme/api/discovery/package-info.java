@@ -1,10 +1,9 @@
 /**
- * The documents by which clients learn what is served: groups and their versions in Kubernetes'
- * order of preference, and the resources of each version with their verbs, subresources, short
- * names and categories. Made from resource definitions alone, so a custom resource is found as a
- * built-in one is.
+ * Discovery documents: groups and their versions in Kubernetes' order of preference, and each
+ * version's resources with their verbs, subresources, short names and categories. They are built
+ * only from resource definitions, so custom and built-in resources are treated alike.
  *
- * <p>Pure. Documents are built anew on each call; keeping them, and sending them by their hash, is
- * left to the API server.
+ * <p>Pure. Each call builds a new document. The API server caches documents and serves them by
+ * hash.
  */
 package io.trireme.api.discovery;

@@ -1,5 +1,5 @@
 /**
- * The rules that names, label keys and label values obey, with Kubernetes' own messages. Pure: no
- * thread, no state. Which rule a kind's name follows is the kind's business.
+ * Validation of names, label keys and label values, with Kubernetes' messages. Pure: no thread or
+ * state. Each kind chooses the rule for its names.
  */
 package io.trireme.api.names;

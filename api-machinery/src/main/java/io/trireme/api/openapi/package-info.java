@@ -1,6 +1,6 @@
 /**
- * The OpenAPI documents of what is served, v2 and v3: built when first asked for, kept compressed
- * and only while memory allows. Descriptions of fields come from a resource that the build makes;
- * without it the documents are the same but for the descriptions.
+ * The OpenAPI v2 and v3 documents. They are built on first request, and cached compressed while
+ * memory allows. Field descriptions come from a resource that the build generates; without it the
+ * documents lack only the descriptions.
  */
 package io.trireme.api.openapi;

@@ -1,5 +1,5 @@
 /**
- * Certificates and private keys as text (RFC 7468), as files, kubeconfigs and objects hold them.
- * Pure: whoever calls has read the text, and decides whom it trusts.
+ * Certificates and private keys in PEM (RFC 7468), as found in files, kubeconfigs and objects.
+ * Pure: the caller reads the text and decides what to trust.
  */
 package io.trireme.api.pem;

@@ -1,6 +1,6 @@
 /**
- * The Pod Security Standards (KEP-2579): what a pod may do at the levels baseline and restricted,
- * as of each version of Kubernetes, and how the labels of a namespace choose a level. Pure; the API
- * server's admission asks here.
+ * The Pod Security Standards (KEP-2579): the checks of the baseline and restricted levels for each
+ * Kubernetes version, and the namespace labels that select a level. Pure; the API server's
+ * admission calls it.
  */
 package io.trireme.api.podsecurity;

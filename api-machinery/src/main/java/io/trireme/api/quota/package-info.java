@@ -1,7 +1,8 @@
 /**
- * What objects use of their namespace's ResourceQuotas, and whether that is allowed; pure. The API
- * server adds up what a write uses in the transaction that writes the object, so that no quota is
- * ever exceeded, whoever writes at the same time. The quota controller counts all objects anew,
- * which gives back what deletions free.
+ * ResourceQuota usage of objects, and its check against the limits. Pure.
+ *
+ * <p>The API server charges a write's usage in the transaction that writes the object, so
+ * concurrent writers never exceed a quota. The quota controller recounts all objects, which
+ * releases the usage of deleted ones.
  */
 package io.trireme.api.quota;

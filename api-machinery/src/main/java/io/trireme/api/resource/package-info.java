@@ -1,5 +1,5 @@
 /**
- * One description for every resource: its names, scope, schema, subresources, columns, selectable
- * fields. A custom resource is the same thing, made at run time.
+ * The definition of a resource: its names, scope, schema, subresources, columns and selectable
+ * fields. A custom resource has the same kind of definition, created at run time.
  */
 package io.trireme.api.resource;

@@ -1,5 +1,5 @@
 /**
- * Label and field selectors: parsed from query parameters or from objects, printed back, matched.
- * Pure; refusals carry Kubernetes' own words.
+ * Label and field selectors: parsing from query parameters or objects, printing and matching. Pure.
+ * Errors have Kubernetes' messages.
  */
 package io.trireme.api.selector;

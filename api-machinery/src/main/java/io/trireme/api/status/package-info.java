@@ -1,9 +1,9 @@
 /**
- * How the API says no: a {@code Status} with HTTP code, machine-readable reason, message, and the
- * fields that are to blame. Codes, reasons and words are Kubernetes' own, since client libraries
- * and scripts decide by them.
+ * API errors: a {@code Status} with an HTTP code, a machine-readable reason, a message and the
+ * invalid fields. Codes, reasons and messages are those of Kubernetes, because client libraries and
+ * scripts depend on them.
  *
- * <p>Values are immutable. {@link io.trireme.api.status.ApiStatusException} carries one to the one
- * place that makes replies; nothing between throws it away or words it anew.
+ * <p>Values are immutable. {@link ApiStatusException} carries one to the single place that builds
+ * responses; no code in between discards or rewords it.
  */
 package io.trireme.api.status;

@@ -1,5 +1,5 @@
 /**
- * The rows that {@code kubectl get} prints: columns and cells of each kind as Kubernetes computes
- * them. Pure; the time that ages count from is passed in.
+ * The tables that {@code kubectl get} prints: each kind's columns and cells, as Kubernetes computes
+ * them. Pure; the current time, for ages, is passed in.
  */
 package io.trireme.api.table;

@@ -1,5 +1,5 @@
 /**
- * Text as Go prints and reads it. Clients match messages of Kubernetes letter by letter, and those
- * quote values with Go's verbs. Pure; knows no other package.
+ * Formatting and parsing of text as Go does it. Clients match Kubernetes' messages exactly, and
+ * those messages format values with Go's verbs. Pure, and independent of other packages.
  */
 package io.trireme.api.text;

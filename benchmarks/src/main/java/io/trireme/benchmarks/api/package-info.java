@@ -1,6 +1,6 @@
 /**
- * What the API of one server gives to many clients: reads, writes, lists, watches, and what they
- * cost in memory. One program is client and measures; three servers, as {@code ./trireme up} starts
- * them, share the machine with it.
+ * Benchmarks of one server's API under many clients: reads, writes, lists, watches and their memory
+ * use. One process generates the load and measures. It shares the machine with three servers
+ * started by {@code ./trireme up}.
  */
 package io.trireme.benchmarks.api;

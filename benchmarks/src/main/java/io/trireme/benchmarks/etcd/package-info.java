@@ -1,9 +1,9 @@
 /**
- * Trireme's store beside etcd, by one client of etcd's API that knows nothing of either. Each run
- * starts three fresh members, as processes, measures, and ends them before the other's run begins,
- * so that one alone has the machine.
+ * Trireme's store compared with etcd, through one etcd API client that treats both alike. Each run
+ * starts three new member processes, measures, and stops them before the next run, so only one
+ * system runs at a time.
  *
- * <p>The load is closed: each logical client has one call open. Answers arrive on gRPC's two event
- * loops, where the next call is sent; nothing there blocks.
+ * <p>The load is a closed loop: each logical client has one call in flight. Responses arrive on
+ * gRPC's two event loops, which send the next call and never block.
  */
 package io.trireme.benchmarks.etcd;

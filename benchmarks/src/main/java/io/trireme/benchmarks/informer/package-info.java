@@ -1,2 +1,2 @@
-/** What informers cost a program that has many objects in view, and servers that come back. */
+/** The cost of informers to a program that caches many objects, and to restarting servers. */
 package io.trireme.benchmarks.informer;

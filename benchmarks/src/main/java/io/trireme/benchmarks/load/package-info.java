@@ -1,2 +1,2 @@
-/** A closed load of clients, and what its calls took; whatever is called. */
+/** A closed-loop load generator for any kind of call, and its latency measurements. */
 package io.trireme.benchmarks.load;

@@ -1,5 +1,5 @@
 /**
- * How long the controllers of a real cluster do nothing when the server that leads them dies, stops
- * as planned, or falls silent.
+ * The controllers' downtime in a real cluster when their leader crashes, shuts down or stops
+ * responding.
  */
 package io.trireme.benchmarks.takeover;

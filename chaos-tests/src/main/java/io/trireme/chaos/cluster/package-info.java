@@ -1,9 +1,9 @@
 /**
- * A real cluster for tests and measurements: processes that {@code ./trireme up} started, in a
- * temporary folder and on free ports, so that several may run at once; and the real kubectl. It
- * knows the project's programs only from outside: their command line, files and output.
+ * A real cluster for tests and benchmarks, and the real kubectl. {@code ./trireme up} starts the
+ * processes in a temporary directory and on free ports, so several clusters can run at once. This
+ * package uses only the programs' command line, files and output.
  *
- * <p>Every method blocks its caller and has a limit. A cluster that was not closed is taken down
- * when the JVM ends.
+ * <p>Every method blocks and has a timeout. A cluster that was not closed is stopped when the JVM
+ * exits.
  */
 package io.trireme.chaos.cluster;

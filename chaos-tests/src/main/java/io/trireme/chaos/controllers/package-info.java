@@ -1,8 +1,8 @@
 /**
- * Whether controllers did each thing once, however often their leader was lost: judged by every
- * revision of every object that was ever stored, not by what is left in the end.
+ * Checks that controllers perform each action once, however often their leader is lost. The checks
+ * cover every stored revision of every object, not only the final state.
  *
- * <p>All but the reading of logs is pure. {@code ObjectHistory} takes in what a watch of the store
- * tells; the {@code Rules} say, in sentences, what it shows that must not be.
+ * <p>Everything except reading logs is pure. {@code ObjectHistory} records the events of a store
+ * watch, and {@code Rules} reports each violation in it as a sentence.
  */
 package io.trireme.chaos.controllers;

@@ -1,8 +1,9 @@
 /**
- * Clients of etcd's API that note what they asked and were told, and the judgement of their notes.
+ * Clients of the etcd API that record their requests and responses, and the checks of those
+ * records.
  *
- * <p>They speak gRPC by jetcd's stubs without jetcd's client, which repeats transactions whose
- * outcome it does not know: here a call is made once and its outcome noted as it is. Each client
- * and each watcher is one virtual thread of its own; {@code Notes} is shared by all.
+ * <p>They use jetcd's gRPC stubs but not its client, which retries transactions with an unknown
+ * outcome. Here each call is sent once and its outcome is recorded unchanged. Each client and
+ * watcher has its own virtual thread; all share {@code Notes}.
  */
 package io.trireme.chaos.etcd;

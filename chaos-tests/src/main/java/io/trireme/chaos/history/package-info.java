@@ -1,9 +1,9 @@
 /**
- * Clients that write and read counters in ConfigMaps and note what they saw, and the judgement of
- * these notes. {@code RegisterHistory} is pure; {@code Workload} has one virtual thread per client.
+ * Clients that write and read counters in ConfigMaps and record the results, and the checks of that
+ * history. {@code RegisterHistory} is pure; {@code Workload} has one virtual thread per client.
  *
- * <p>Each counter has one writer, which always writes a larger number than ever before and names
- * the resourceVersion that it replaces. So a value can only grow, whatever the outcome of a write
- * was, and linearizability comes down to bounds by real time on what a read may return.
+ * <p>Each counter has one writer. It always writes a larger number than before, with the
+ * resourceVersion that it replaces as a precondition. So a value only grows, whatever a write's
+ * outcome, and linearizability reduces to real-time bounds on what a read may return.
  */
 package io.trireme.chaos.history;

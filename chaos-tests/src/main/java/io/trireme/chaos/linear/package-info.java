@@ -1,10 +1,9 @@
 /**
- * Whether what clients did to single keys, and what they were told, can be explained by one order
- * of instants in which each call happened. Pure: no clock, no thread, no I/O.
+ * A linearizability checker for histories of single-key operations. Pure: no clock, thread or I/O.
  *
- * <p>A history is linearizable if each of its keys is (Herlihy and Wing 1990, locality), so each is
- * searched alone, in the way of Wing and Gong (1993) with the memory of what was tried that Lowe
- * (2017) adds. It knows nothing of the store's revisions, on which {@code
- * io.trireme.chaos.revisions} relies, and so finds lies of theirs too.
+ * <p>A history is linearizable if the history of each key is (locality, Herlihy and Wing 1990). So
+ * each key is searched separately, with the algorithm of Wing and Gong (1993) and the memoization
+ * of Lowe (2017). The checker ignores the store's revisions, on which {@code
+ * io.trireme.chaos.revisions} relies, so it also finds faults that wrong revisions would hide.
  */
 package io.trireme.chaos.linear;

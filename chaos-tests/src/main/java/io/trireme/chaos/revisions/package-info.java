@@ -1,11 +1,10 @@
 /**
- * What the store's revisions promise, judged by what clients and watchers were told. Pure: no
- * clock, no thread, no I/O.
+ * Checks of the store's revision guarantees against the responses that clients and watchers
+ * received. Pure: no clock, thread or I/O.
  *
- * <p>All that anybody was told of a revision makes up the {@code RevisionLog}, in which nobody may
- * contradict another. Against it {@code WatchPromises} holds each watcher, and {@code
- * RevisionOrder} each answer, across keys: together with the order in real time that is strict
- * serializability, as far as the revisions tell the truth; {@code io.trireme.chaos.linear} judges
- * without them.
+ * <p>{@code RevisionLog} merges all observations of each revision, which must not contradict each
+ * other. {@code WatchPromises} checks each watcher against it, and {@code RevisionOrder} each
+ * response, across keys. Together with real-time order this shows strict serializability, provided
+ * that the revisions are correct. {@code io.trireme.chaos.linear} checks without them.
  */
 package io.trireme.chaos.revisions;

@@ -1,5 +1,6 @@
 /**
- * Records core/v1 Events after client-go's rules: equal events raise a count, similar ones are
- * aggregated, a noisy source is held back. One virtual thread writes them; its queue is bounded.
+ * Records core/v1 Events with client-go's rules: identical Events increment a count, similar ones
+ * are aggregated, and a noisy source is rate-limited. One virtual thread writes them from a bounded
+ * queue.
  */
 package io.trireme.client.events;

@@ -1,5 +1,5 @@
 /**
- * The informers that controllers share, with their indexes. Warm on every replica. Reading is
- * thread-safe; the objects are shared and never changed.
+ * The informers that controllers share, with their indexes. They run on standbys too. Reads are
+ * thread-safe; the objects are shared and must not be modified.
  */
 package io.trireme.controllers.cache;

@@ -1,9 +1,7 @@
 /**
- * Certificate signing requests: {@link io.trireme.controllers.certificates.ApprovalLoop} approves
- * those of kubelets, {@link io.trireme.controllers.certificates.SigningLoop} signs approved ones
- * for the signers of {@code kubernetes.io}, {@link
- * io.trireme.controllers.certificates.CleaningLoop} removes old ones. Each runs on the workers of a
- * queue of its own, during a term only; a key is a request. The plans are pure. The key of the
- * authority stays behind {@link io.trireme.controllers.certificates.CertificateSigner}.
+ * Controllers of CertificateSigningRequests. {@link ApprovalLoop} approves kubelets' requests,
+ * {@link SigningLoop} signs approved requests for the {@code kubernetes.io} signers, and {@link
+ * CleaningLoop} deletes old ones. Each has its own queue, keyed by request, and runs only on the
+ * leader. The plans are pure. The CA's key stays behind {@link CertificateSigner}.
  */
 package io.trireme.controllers.certificates;

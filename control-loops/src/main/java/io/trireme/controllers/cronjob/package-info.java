@@ -1,10 +1,9 @@
 /**
- * CronJobs: a Job at each time of a schedule. {@link io.trireme.controllers.cronjob.DueStart} finds
- * the time that is due, {@link io.trireme.controllers.cronjob.CronJobPlan} what follows from it and
- * from how earlier Jobs went; both are pure. {@link io.trireme.controllers.cronjob.CronJobLoop}
- * carries it out.
+ * The CronJob controller: creates a Job at each scheduled time. {@link DueStart} finds the time
+ * that is due, and {@link CronJobPlan} derives the actions from it and from the state of earlier
+ * Jobs. Both are pure; {@link CronJobLoop} executes the plan.
  *
- * <p>No time is started twice: a Job's name holds its minute, and the CronJob is read from the
- * server, not from a cache, before each start.
+ * <p>No scheduled time starts twice: a Job's name contains its minute, and the CronJob is read from
+ * the server, not from a cache, before each start.
  */
 package io.trireme.controllers.cronjob;

@@ -1,9 +1,8 @@
 /**
- * The DaemonSet controller: one pod on each node that a set asks for. {@link
- * io.trireme.controllers.daemonset.DaemonSetPlan} says where pods are missing or too many, {@link
- * io.trireme.controllers.daemonset.DaemonUpdatePlan} which outdated ones are replaced next, {@link
- * io.trireme.controllers.daemonset.DaemonSetStatusPlan} what the status is, all purely; {@code
- * DaemonSetLoop} claims pods, keeps the history of templates and acts. Each pod asks for its node
- * by affinity; the scheduler binds it.
+ * The DaemonSet controller: runs one pod on each eligible node. {@link DaemonSetPlan} finds missing
+ * and surplus pods, {@link DaemonUpdatePlan} chooses the outdated pods to replace next, and {@link
+ * DaemonSetStatusPlan} computes the status. All three are pure. {@code DaemonSetLoop} claims pods,
+ * maintains the template history and executes the plans. Each pod selects its node by affinity, and
+ * the scheduler binds it.
  */
 package io.trireme.controllers.daemonset;

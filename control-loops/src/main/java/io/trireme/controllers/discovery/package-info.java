@@ -1,5 +1,5 @@
 /**
- * Which resources the server has, for controllers that act on all of them: namespace deletion and
- * garbage collection. {@link io.trireme.controllers.discovery.ApiCatalog} is pure.
+ * Discovery of the server's resources, for the controllers that act on all of them: namespace
+ * deletion and garbage collection. {@link ApiCatalog} is pure.
  */
 package io.trireme.controllers.discovery;

@@ -1,10 +1,10 @@
 /**
- * Keeps what the eviction subresource of the API server relies on: how many pods of each
- * PodDisruptionBudget may go now. {@link io.trireme.controllers.disruption.BudgetPlan} is pure.
+ * The disruption controller: computes how many evictions each PodDisruptionBudget allows, for the
+ * API server's eviction subresource. {@link BudgetPlan} is pure.
  *
- * <p>An eviction counts the budget down and notes its pod in {@code disruptedPods} before it
- * deletes it, so that a cache that lags never lets two go for one. Here the note is dropped when
- * the pod is being deleted, and after two minutes if it never was. Whatever fails, a budget whose
- * state is not known allows nothing.
+ * <p>An eviction decrements the budget and records its pod in {@code disruptedPods} before it
+ * deletes the pod, so a stale cache never allows an extra eviction. This controller removes the
+ * entry once the pod is terminating, or after two minutes if it never is. After any failure, a
+ * budget whose state is unknown allows no eviction.
  */
 package io.trireme.controllers.disruption;

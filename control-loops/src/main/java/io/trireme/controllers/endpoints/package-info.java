@@ -1,8 +1,7 @@
 /**
- * The endpoints controller: for each Service with a selector one Endpoints object, which newer
- * programs no longer read (EndpointSlices take its place) and older ones do. {@link
- * io.trireme.controllers.endpoints.EndpointsPlan}, {@link io.trireme.controllers.endpoints.Subsets}
- * and {@link io.trireme.controllers.endpoints.Capacity} are pure. It has the addresses of the
- * Service's first family only, and at most a thousand.
+ * The Endpoints controller: maintains one Endpoints object for each Service with a selector, for
+ * older clients that do not read EndpointSlices. The object has only addresses of the Service's
+ * primary family, and at most 1,000. {@link EndpointsPlan}, {@link Subsets} and {@link Capacity}
+ * are pure.
  */
 package io.trireme.controllers.endpoints;

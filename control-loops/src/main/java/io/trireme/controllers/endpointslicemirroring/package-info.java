@@ -1,7 +1,6 @@
 /**
- * The endpoint slice mirroring controller: Endpoints that people or their programs keep for a
- * Service without a selector also appear as slices, which is what service proxies read. {@link
- * io.trireme.controllers.endpointslicemirroring.MirrorPlan} is pure. The label {@code
- * endpointslice.kubernetes.io/skip-mirror: "true"} keeps Endpoints from being mirrored.
+ * The EndpointSlice mirroring controller: copies the user-managed Endpoints of a Service without a
+ * selector into slices, which service proxies read. {@link MirrorPlan} is pure. Endpoints with the
+ * label {@code endpointslice.kubernetes.io/skip-mirror: "true"} are not mirrored.
  */
 package io.trireme.controllers.endpointslicemirroring;

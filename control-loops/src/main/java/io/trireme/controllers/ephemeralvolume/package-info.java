@@ -1,6 +1,6 @@
 /**
- * Makes the PersistentVolumeClaims of pods' generic ephemeral volumes (KEP-1698). A claim belongs
- * to its pod, so the garbage collector deletes it. Runs on the workers of its queue, during a term
- * only; a key is a pod.
+ * Creates the PersistentVolumeClaims for pods' generic ephemeral volumes (KEP-1698). The pod owns
+ * its claim, so the garbage collector deletes it. The queue is keyed by pod, and its workers run
+ * only on the leader.
  */
 package io.trireme.controllers.ephemeralvolume;

@@ -1,8 +1,8 @@
 /**
- * The history of a workload's pod templates, kept in ControllerRevisions that StatefulSets and
- * DaemonSets own. {@link io.trireme.controllers.history.HistoryPlan} decides purely; {@link
- * io.trireme.controllers.history.RevisionHistory} adopts, creates and deletes, on the worker that
- * calls it. The name of a revision follows from its template, so a crash after a create leaves
- * nothing that the next run doesn't find. Leaves to each controller which pods have which revision.
+ * The pod template history of StatefulSets and DaemonSets, stored in ControllerRevisions that they
+ * own. {@link HistoryPlan} is pure. {@link RevisionHistory} adopts, creates and deletes revisions
+ * on the calling worker. A revision's name is derived from its template, so the next sync finds a
+ * revision that was created just before a crash. Each controller decides which pods have which
+ * revision.
  */
 package io.trireme.controllers.history;

@@ -1,17 +1,17 @@
 /**
- * Sets the replicas of anything that has a scale by what its pods, objects or outside systems
- * measure (autoscaling/v2). The loop reads scale and metrics; {@link
- * io.trireme.controllers.horizontalpodautoscaler.AutoscalerPlan} decides, purely:
+ * The HorizontalPodAutoscaler controller (autoscaling/v2): sets the replicas of any resource with a
+ * scale subresource from pod, object or external metrics. The loop reads the scale and the metrics.
+ * {@link AutoscalerPlan} is pure and decides in two steps:
  *
  * <ol>
- *   <li>each metric proposes a number of replicas ({@code MetricPlan}, from pods by {@code
- *       PodEstimate}), and the highest counts;
- *   <li>recent proposals hold it back, then the rates that a behavior allows, then the bounds
+ *   <li>Each metric proposes a replica count ({@code MetricPlan}, with {@code PodEstimate} for pod
+ *       metrics), and the highest wins.
+ *   <li>Recent proposals stabilize it, then the behavior's rate limits apply, then the bounds
  *       ({@code ReplicaLimits}).
  * </ol>
  *
- * <p>Each autoscaler is looked at once in a period, whatever fails: what can't be measured is said
- * in conditions and events. Recent proposals are in memory only, as in Kubernetes: a new leader
- * begins with the present replicas, so it waits a whole window before it shrinks anything.
+ * <p>Each autoscaler is synced once per period, even after a failure. Unavailable metrics are
+ * reported in conditions and Events. As in Kubernetes, recent proposals are kept only in memory: a
+ * new leader starts from the current replicas, so it waits a full window before it scales down.
  */
 package io.trireme.controllers.horizontalpodautoscaler;

@@ -1,15 +1,13 @@
 /**
- * Jobs: pods that run to their end, each end counted once.
+ * The Job controller: runs pods to completion and counts each finished pod once.
  *
- * <p>{@link io.trireme.controllers.job.JobState} says how a Job and its pods stand, {@link
- * io.trireme.controllers.job.JobPlan} which pods come and go and whether the Job is to end, {@link
- * io.trireme.controllers.job.StatusPlan} how ended pods get into the status. All three are pure;
- * {@link io.trireme.controllers.job.JobReconciler} carries them out, {@link
- * io.trireme.controllers.job.JobLoop} calls it.
+ * <p>{@link JobState} describes a Job and its pods. {@link JobPlan} decides which pods to create or
+ * delete and whether the Job finishes. {@link StatusPlan} adds finished pods to the status. All
+ * three are pure; {@link JobReconciler} executes them, and {@link JobLoop} calls it.
  *
- * <p>Nothing is counted twice or lost (KEP-2307): a pod bears the finalizer {@code
- * batch.kubernetes.io/job-tracking} until its uid stands in {@code status.uncountedTerminatedPods},
- * and goes from there into a counter only when the finalizer is gone. So a crash between any two
- * writes leaves a state from which the next run counts on.
+ * <p>No pod is counted twice or missed (KEP-2307). A pod keeps the finalizer {@code
+ * batch.kubernetes.io/job-tracking} until its uid is in {@code status.uncountedTerminatedPods}, and
+ * moves from there to a counter only after the finalizer is removed. So the next sync continues
+ * correctly after a crash between any two writes.
  */
 package io.trireme.controllers.job;

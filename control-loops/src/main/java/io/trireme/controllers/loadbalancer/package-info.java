@@ -1,9 +1,8 @@
 /**
- * The service load balancer controller: Services of type LoadBalancer get an address outside the
- * cluster and keep it until they go, which the finalizer {@code
- * service.kubernetes.io/load-balancer-cleanup} sees to. Where addresses come from is a {@link
- * io.trireme.controllers.loadbalancer.LoadBalancerProvider}'s matter; the embedded one hands out
- * those of a configured {@link io.trireme.controllers.loadbalancer.AddressPool}. Bringing the
- * traffic for them into the cluster (ARP, BGP, a router's table) is left to the network.
+ * The service load balancer controller: assigns an external address to each Service of type
+ * LoadBalancer. The finalizer {@code service.kubernetes.io/load-balancer-cleanup} keeps the address
+ * assigned until the Service is deleted. A {@link LoadBalancerProvider} supplies the addresses; the
+ * built-in one allocates them from a configured {@link AddressPool}. Routing their traffic to the
+ * cluster (ARP, BGP, static routes) is left to the network.
  */
 package io.trireme.controllers.loadbalancer;

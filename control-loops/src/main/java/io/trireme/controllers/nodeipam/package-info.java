@@ -1,8 +1,6 @@
 /**
- * The node IPAM controller: each node gets a range of pod addresses of its own, one of each
- * configured cluster range, in {@code spec.podCIDRs}. A network plugin or kubelet gives its pods
- * their addresses from there. {@link io.trireme.controllers.nodeipam.ClusterCidrs} and {@link
- * io.trireme.controllers.nodeipam.PodCidrPlan} are pure. A node that names its own ranges keeps
- * them.
+ * The node IPAM controller: assigns each node one pod CIDR from each configured cluster CIDR, in
+ * {@code spec.podCIDRs}. The network plugin or kubelet allocates pod addresses from them. A node
+ * that already has pod CIDRs keeps them. {@link ClusterCidrs} and {@link PodCidrPlan} are pure.
  */
 package io.trireme.controllers.nodeipam;

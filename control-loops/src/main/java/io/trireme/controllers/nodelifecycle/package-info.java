@@ -1,10 +1,8 @@
 /**
- * The node lifecycle controller: a node whose Lease and status stop is shown as unknown, its pods
- * as not ready, and it is tainted, at a bounded pace and not at all when everything seems down.
- * {@link io.trireme.controllers.nodelifecycle.NodeConditions}, {@link
- * io.trireme.controllers.nodelifecycle.NodeTaints}, {@link
- * io.trireme.controllers.nodelifecycle.NodeLabels} and {@link
- * io.trireme.controllers.nodelifecycle.ZoneState} are pure. Evicting pods from tainted nodes is the
- * taint eviction controller's work.
+ * The node lifecycle controller. When a node stops updating its Lease and status, the controller
+ * sets its conditions to Unknown, marks its pods not ready, and taints it. Tainting is
+ * rate-limited, and stops when all nodes appear to be down. {@link NodeConditions}, {@link
+ * NodeTaints}, {@link NodeLabels} and {@link ZoneState} are pure. The taint eviction controller
+ * evicts the pods of tainted nodes.
  */
 package io.trireme.controllers.nodelifecycle;

@@ -1,6 +1,6 @@
 /**
- * The pod garbage collector: removes pods that nobody else will: bound to a node that is gone,
- * terminating without ever having been bound, terminating on a node that is out of service, and
- * finished ones beyond a limit. {@link io.trireme.controllers.podgc.PodGcPlan} is pure.
+ * The pod garbage collector. It deletes pods that nothing else would: pods bound to a deleted node,
+ * terminating pods that were never bound, terminating pods on an out-of-service node, and
+ * terminated pods above a threshold. {@link PodGcPlan} is pure.
  */
 package io.trireme.controllers.podgc;

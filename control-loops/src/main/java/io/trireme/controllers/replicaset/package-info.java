@@ -1,8 +1,7 @@
 /**
- * The ReplicaSet controller, which also works for kinds that can be seen as ReplicaSets. {@link
- * io.trireme.controllers.replicaset.ReplicaSetPlan} and {@link
- * io.trireme.controllers.replicaset.ReplicaSetStatusPlan} decide purely; {@code ReplicaLoop} claims
- * pods, waits until its own writes show in the cache, and creates and deletes in slow-start
- * batches. Leaves scheduling and running to others.
+ * The ReplicaSet controller, which also handles kinds that can be viewed as ReplicaSets. {@link
+ * ReplicaSetPlan} and {@link ReplicaSetStatusPlan} are pure. {@code ReplicaLoop} claims pods, waits
+ * until the cache shows its own writes, and creates and deletes pods in slow-start batches. It does
+ * not schedule or run them.
  */
 package io.trireme.controllers.replicaset;

@@ -1,6 +1,5 @@
 /**
- * Publishes the cluster's CA certificate in every namespace, as the ConfigMap {@code
- * kube-root-ca.crt}, and mends it when someone changes it. {@link
- * io.trireme.controllers.rootca.RootCaPlan} is pure.
+ * Publishes the cluster's CA certificate in every namespace as the ConfigMap {@code
+ * kube-root-ca.crt}, and reverts changes to it. {@link RootCaPlan} is pure.
  */
 package io.trireme.controllers.rootca;

@@ -1,8 +1,7 @@
 /**
- * What the controllers of Services and their endpoints share: how a pod stands behind a Service,
- * which Services a change of a pod concerns, when that change happened, and how endpoint slices are
- * compared and written. All but {@link io.trireme.controllers.service.ServiceWakeups} and {@link
- * io.trireme.controllers.service.ManagedSlices} is pure. Which endpoints there are is each
- * controller's own decision.
+ * Code shared by the Service and endpoint controllers: a pod's state as an endpoint, the Services
+ * that a pod change affects, the time of that change, and comparing and writing EndpointSlices.
+ * Everything except {@link ServiceWakeups} and {@link ManagedSlices} is pure. Each controller
+ * decides its own endpoints.
  */
 package io.trireme.controllers.service;

@@ -1,7 +1,7 @@
 /**
- * Keeps a ServiceAccount {@code default} in every namespace that is not being deleted. Runs on the
- * workers of its queue, during a term only; a key is a namespace. An account that exists is never
- * changed, and one that another has made meanwhile is as good. Deleting accounts is left to the
- * controller of namespaces, their tokens to the API server.
+ * Creates the ServiceAccount {@code default} in every namespace that is not terminating. The queue
+ * is keyed by namespace, and its workers run only on the leader. An existing account is never
+ * changed, and a concurrent create by another client counts as success. The namespace controller
+ * deletes accounts, and the API server handles their tokens.
  */
 package io.trireme.controllers.serviceaccount;

@@ -1,9 +1,9 @@
 /**
- * The StatefulSet controller: pods with a name, a place in an order and volumes of their own.
- * {@link io.trireme.controllers.statefulset.StatefulSetPlan} says what is to be done for which pod,
- * and {@link io.trireme.controllers.statefulset.StatefulSetStatusPlan} what the status is, both
- * purely; {@code StatefulSetLoop} claims pods, keeps the history of templates and acts. Names
- * follow from ordinals, so nothing is made twice. Leaves claims without use to the garbage
- * collector, by owner references, and binding them to volumes to the volume controller.
+ * The StatefulSet controller: pods with stable names, ordinals and their own volumes. {@link
+ * StatefulSetPlan} decides the action for each pod, and {@link StatefulSetStatusPlan} computes the
+ * status. Both are pure. {@code StatefulSetLoop} claims pods, maintains the template history and
+ * executes the plans. Names are derived from ordinals, so nothing is created twice. The garbage
+ * collector deletes unused claims through their owner references, and the volume controller binds
+ * claims.
  */
 package io.trireme.controllers.statefulset;

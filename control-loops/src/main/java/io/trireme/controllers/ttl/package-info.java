@@ -1,7 +1,6 @@
 /**
- * The TTL controller: the annotation {@code node.alpha.kubernetes.io/ttl} tells kubelets how many
- * seconds they may keep Secrets and ConfigMaps before they ask again; the more nodes, the longer.
- * Kubelets that watch those objects don't need it. {@link io.trireme.controllers.ttl.TtlPlan} is
- * pure.
+ * The TTL controller: sets the annotation {@code node.alpha.kubernetes.io/ttl}, the number of
+ * seconds for which a kubelet may cache Secrets and ConfigMaps. It grows with the number of nodes.
+ * Kubelets that watch those objects do not need it. {@link TtlPlan} is pure.
  */
 package io.trireme.controllers.ttl;

@@ -1,5 +1,5 @@
 /**
- * Deletes Jobs {@code ttlSecondsAfterFinished} after their end, with what they own. {@link
- * io.trireme.controllers.ttlafterfinished.ExpiryPlan} knows when that is and is pure.
+ * Deletes a Job and its dependents {@code ttlSecondsAfterFinished} after it finishes. {@link
+ * ExpiryPlan} is pure and computes that time.
  */
 package io.trireme.controllers.ttlafterfinished;

@@ -1,18 +1,15 @@
 /**
- * Binds PersistentVolumeClaims and PersistentVolumes to each other, asks external provisioners for
- * volumes that are missing, and releases volumes whose claim is gone.
+ * The PersistentVolume binder: binds claims and volumes, requests missing volumes from external
+ * provisioners, and releases volumes whose claim is deleted.
  *
- * <p>A binding is written in four steps, the volume first: {@code claimRef}, phase of the volume,
- * {@code volumeName}, phase of the claim. The claim's annotation {@code bind-completed} says that
- * the volume was its own once, so that losing it is loss of data. After a crash between two steps
- * the next run goes on, or takes a volume back that its claim has no use for.
+ * <p>A binding takes four writes, the volume's first: {@code claimRef}, the volume's phase, {@code
+ * volumeName}, the claim's phase. The claim's annotation {@code bind-completed} records that it was
+ * bound, so losing the volume afterwards means data loss. After a crash between two writes, the
+ * next sync continues the binding, or unbinds a volume that its claim does not need.
  *
- * <p>One worker does it all, during a term only, and waits for its writes to show in the caches:
- * two claims never try for one volume. {@link
- * io.trireme.controllers.volumebinding.ClaimBindingPlan}, {@link
- * io.trireme.controllers.volumebinding.VolumeBindingPlan} and {@link
- * io.trireme.controllers.volume.VolumeMatchPlan} are pure. Which node a volume has to reach is the
- * scheduler's matter: claims of classes that wait for their first consumer are bound when it has
- * chosen.
+ * <p>A single worker runs, only on the leader, and waits until the caches show its writes. So two
+ * claims never compete for one volume. {@link ClaimBindingPlan}, {@link VolumeBindingPlan} and
+ * {@link io.trireme.controllers.volume.VolumeMatchPlan} are pure. The scheduler decides which node
+ * a volume must reach: a {@code WaitForFirstConsumer} claim is bound after it has chosen.
  */
 package io.trireme.controllers.volumebinding;

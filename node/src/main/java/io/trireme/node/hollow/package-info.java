@@ -1,11 +1,11 @@
 /**
- * The hollow node: a node that runs no containers. It registers, renews its Lease, and drives pods
- * through the states that a kubelet would report, so that a whole control plane can be exercised
- * without root, and with thousands of pods on a small machine. It is a tool for tests and says so:
- * label {@code trireme.io/hollow=true}, container runtime version {@code hollow://…}.
+ * The hollow node, which runs no containers. It registers, renews its Lease, and moves pods through
+ * the states that a kubelet would report. This exercises a whole control plane without root, and
+ * with thousands of pods on a small machine. It is a test tool, marked by the label {@code
+ * trireme.io/hollow=true} and the container runtime version {@code hollow://…}.
  *
- * <p>{@link io.trireme.node.hollow.PodLifecycle} is pure: what to report next follows from the pod
- * as stored and the time, so a restarted process goes on where the old one was. {@link
- * io.trireme.node.hollow.HollowNode} reads, asks it, and writes.
+ * <p>{@link PodLifecycle} is pure: it derives the next status from the stored pod and the time, so
+ * a restarted process continues where the old one stopped. {@link HollowNode} reads pods, calls it,
+ * and writes the result.
  */
 package io.trireme.node.hollow;

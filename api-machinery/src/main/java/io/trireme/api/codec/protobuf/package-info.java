@@ -1,8 +1,8 @@
 /**
- * Kubernetes' protobuf encoding, both ways, byte for byte as its Go structs write it. A checked-in
- * table of facts ({@code messages.tsv}) says of each message its fields: number, JSON name, type,
- * and what Go does when the field has no value. Objects stay JSON trees; nothing is generated.
- * Pure: no thread, no clock. What can't be read ends in a {@code ProtobufFormatException} with the
- * words of Go's decoder; depth is limited as it is for JSON.
+ * Kubernetes' protobuf encoding and decoding, byte for byte as its Go structs write it. The
+ * checked-in table {@code messages.tsv} lists each message's fields: number, JSON name, type, and
+ * how Go treats an unset value. Objects remain JSON trees, and no code is generated. Pure: no
+ * thread or clock. Malformed input throws {@code ProtobufFormatException} with the message of Go's
+ * decoder. Depth is limited as for JSON.
  */
 package io.trireme.api.codec.protobuf;

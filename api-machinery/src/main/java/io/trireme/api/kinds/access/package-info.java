@@ -1,5 +1,5 @@
 /**
- * Who may ask the API server for what, and how much at once: roles and their bindings, certificate
- * signing requests, and flow control with what every cluster begins with.
+ * Kinds for access control and flow control: roles and their bindings, CertificateSigningRequests,
+ * and the flow control kinds with their default objects.
  */
 package io.trireme.api.kinds.access;

@@ -1,6 +1,5 @@
 /**
- * The kinds of admissionregistration.k8s.io, entered by {@link
- * io.trireme.api.kinds.admission.AdmissionRules}: webhooks and policies, which have their matching
- * of requests in common.
+ * The kinds of admissionregistration.k8s.io: webhooks and policies, which share their request
+ * matching. {@link AdmissionRules} is the entry point.
  */
 package io.trireme.api.kinds.admission;

@@ -1,6 +1,6 @@
 /**
- * All built-in kinds by name: {@link io.trireme.api.kinds.catalog.BuiltInKinds} gives their
- * definitions, which are read once from a table of facts in this jar, and their rules. Whoever asks
- * for a kind comes here; a new kind gets its rules in {@code RuleBook}.
+ * The catalog of built-in kinds. {@link BuiltInKinds} looks up a kind's definition and rules by
+ * name, and is the only place to do so. Definitions are read once from a table in this jar. A new
+ * kind registers its rules in {@code RuleBook}.
  */
 package io.trireme.api.kinds.catalog;

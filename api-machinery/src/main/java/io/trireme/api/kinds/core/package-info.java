@@ -1,6 +1,6 @@
 /**
- * The kinds of the core group that are neither pods nor storage nor network: namespaces, nodes,
- * ConfigMaps, Secrets, Events, quotas and limits; and Leases and PriorityClasses, which are as
+ * The core kinds other than pods, storage and networking: Namespaces, Nodes, ConfigMaps, Secrets,
+ * Events, ResourceQuotas and LimitRanges. Leases and PriorityClasses are here too, because they are
  * small.
  */
 package io.trireme.api.kinds.core;

@@ -1,6 +1,5 @@
 /**
- * The kinds of resource.k8s.io (dynamic resource allocation, KEP-4381), entered by {@link
- * io.trireme.api.kinds.device.DeviceRules}: devices that nodes offer, classes of them, and claims
- * with their status.
+ * The kinds of resource.k8s.io (dynamic resource allocation, KEP-4381): the devices that nodes
+ * offer, device classes, and claims with their status. {@link DeviceRules} is the entry point.
  */
 package io.trireme.api.kinds.device;

@@ -1,6 +1,6 @@
 /**
- * Kinds that extend the API: CustomResourceDefinitions, the custom resources that they make ({@link
- * io.trireme.api.kinds.extension.CustomResourceRules}), and APIServices. What a definition makes,
- * and what its schemas say, stands in {@code api.definition} and {@code api.custom}.
+ * Kinds that extend the API: CustomResourceDefinitions, their custom resources ({@link
+ * CustomResourceRules}), and APIServices. The resources that a definition declares are in {@code
+ * api.definition}, and their schemas in {@code api.custom}.
  */
 package io.trireme.api.kinds.extension;

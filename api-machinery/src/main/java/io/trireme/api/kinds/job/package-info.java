@@ -1,6 +1,5 @@
 /**
- * Jobs and CronJobs, entered by {@link io.trireme.api.kinds.job.JobRules}; and what their
- * controllers need as well: schedules ({@link io.trireme.api.kinds.job.CronSchedule}) and sets of
- * indexes ({@link io.trireme.api.kinds.job.IndexSet}).
+ * Jobs and CronJobs. {@link JobRules} is the entry point. Their controllers also use the schedules
+ * ({@link CronSchedule}) and index sets ({@link IndexSet}) of this package.
  */
 package io.trireme.api.kinds.job;

@@ -1,6 +1,5 @@
 /**
- * Services and what leads to them: their addresses, ports and load balancers, EndpointSlices,
- * Ingresses, NetworkPolicies, and the ranges of addresses. Which address a Service gets is for the
- * registry to decide.
+ * Networking kinds: Services with their addresses, ports and load balancers, EndpointSlices,
+ * Ingresses, NetworkPolicies and address ranges. The registry allocates a Service's addresses.
  */
 package io.trireme.api.kinds.network;

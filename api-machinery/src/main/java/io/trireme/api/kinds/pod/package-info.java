@@ -1,6 +1,6 @@
 /**
- * Pods as objects, entered by {@link io.trireme.api.kinds.pod.PodRules}: defaults, annotations,
- * status, what updates may change, and warnings; templates of pods; and RuntimeClasses. What is
- * wrong with a spec is told by {@code api.kinds.podspec}.
+ * Pods (defaults, annotations, status, allowed updates and warnings), pod templates and
+ * RuntimeClasses. {@link PodRules} is the entry point. {@code api.kinds.podspec} validates the
+ * spec.
  */
 package io.trireme.api.kinds.pod;

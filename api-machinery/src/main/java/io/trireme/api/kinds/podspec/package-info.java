@@ -1,7 +1,6 @@
 /**
- * What makes the spec of a pod invalid, in a pod or in a template of one, entered by {@link
- * io.trireme.api.kinds.podspec.PodSpecCheck}: containers, their environment, mounts and probes,
- * volumes, security contexts, scheduling. {@link io.trireme.api.kinds.podspec.SpecifiedPod} is the
- * spec with the place where it stands.
+ * Validation of a pod spec, in a pod or a template: containers, their environment, mounts and
+ * probes, volumes, security contexts and scheduling. {@link PodSpecCheck} is the entry point.
+ * {@link SpecifiedPod} is a spec together with its location in the object.
  */
 package io.trireme.api.kinds.podspec;

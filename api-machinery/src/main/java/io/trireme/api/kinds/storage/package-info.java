@@ -1,5 +1,5 @@
 /**
- * PersistentVolumes, the claims to them, and the kinds of storage.k8s.io; and what their volumes
- * have in common with those that pods name themselves.
+ * PersistentVolumes, PersistentVolumeClaims and the kinds of storage.k8s.io, and the volume sources
+ * that they share with pods' inline volumes.
  */
 package io.trireme.api.kinds.storage;

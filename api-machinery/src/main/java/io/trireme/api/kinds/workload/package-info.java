@@ -1,6 +1,6 @@
 /**
- * Controllers of pods that run on: Deployments, ReplicaSets, StatefulSets, DaemonSets,
- * ReplicationControllers; and the two kinds that act on them, HorizontalPodAutoscalers and
+ * Long-running workloads: Deployments, ReplicaSets, StatefulSets, DaemonSets and
+ * ReplicationControllers. Also the two kinds that act on them, HorizontalPodAutoscalers and
  * PodDisruptionBudgets.
  */
 package io.trireme.api.kinds.workload;

@@ -1,2 +1,2 @@
-/** Makes the checked-in schema tables; never shipped. */
+/** The generator of the checked-in schema tables. It is not shipped. */
 package io.trireme.api.schema.tables;
