@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * The state of a store at one revision, as the bytes of one file, in the format of the package
- * {@code store.backup}. Takes space on the member's disk until it is closed.
+ * The state of a store at one revision, as a file in the format of {@code store.backup}. It uses
+ * space on the member's disk until it is closed.
  *
- * @param sizeBytes how many bytes the content has
+ * @param sizeBytes the size of the content
  */
 public record Backup(long sizeBytes, InputStream content) implements AutoCloseable {
     public Backup {

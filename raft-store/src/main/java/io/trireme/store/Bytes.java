@@ -6,8 +6,8 @@ import java.util.Arrays;
 /**
  * An immutable string of bytes, ordered as unsigned bytes: a key or a value.
  *
- * <p>{@link #wrap} does not copy: who hands an array over must not change it afterwards. That keeps
- * values free of copies on the hot path.
+ * <p>{@link #wrap} does not copy, so the caller must not modify the array afterwards. This avoids
+ * copying values on the hot path.
  */
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
@@ -47,8 +47,8 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
-     * The first key after every key that starts with this prefix; empty, which a range reads as
-     * "without end", when there is none.
+     * Returns the first key after all keys with this prefix. If there is none, the result is empty,
+     * which a range treats as unbounded.
      */
     public Bytes prefixEnd() {
         for (int i = array.length - 1; i >= 0; i--) {

@@ -2,7 +2,10 @@ package io.trireme.store;
 
 /** A condition on the state before a transaction. */
 public sealed interface Compare {
-    /** The key's last change is of this revision; {@link Revision#ZERO}: the key does not exist. */
+    /**
+     * Holds if the key was last modified at this revision; with {@link Revision#ZERO}, if the key
+     * does not exist.
+     */
     record ModRevision(Bytes key, Revision expected) implements Compare {}
 
     /**

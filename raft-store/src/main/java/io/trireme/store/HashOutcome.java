@@ -3,9 +3,9 @@ package io.trireme.store;
 /** The result of a request for a checksum of the state. */
 public sealed interface HashOutcome {
     /**
-     * @param hash of every key with its value and numbers at the revision
-     * @param revision that was hashed; of the present if the question named none
-     * @param present the newest revision that the member held
+     * @param hash the checksum of all keys at the revision, with their values and metadata
+     * @param revision the hashed revision; the current one if the request named none
+     * @param present the member's latest revision
      */
     record Hashed(int hash, Revision revision, Revision floor, Revision present)
             implements HashOutcome {}

@@ -19,12 +19,12 @@ public record KeyRange(Bytes start, Bytes end) {
         return new KeyRange(prefix, prefix.prefixEnd());
     }
 
-    /** Whether no key can lie in it. */
+    /** Returns whether the range can contain no key. */
     public boolean isEmpty() {
         return !end.isEmpty() && start.compareTo(end) >= 0;
     }
 
-    /** Whether only its start can lie in it. */
+    /** Returns whether the range can contain only its start key. */
     public boolean isSingle() {
         return end.sizeBytes() == start.sizeBytes() + 1 && end.equals(start.next());
     }

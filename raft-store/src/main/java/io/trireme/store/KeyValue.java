@@ -12,7 +12,7 @@ public record KeyValue(
         Bytes key, Bytes value, Revision created, Revision modified, long version, LeaseId lease) {
     private static final int OVERHEAD_BYTES = 128;
 
-    /** Of a key that has no lease. */
+    /** Creates an entry without a lease. */
     public KeyValue(Bytes key, Bytes value, Revision created, Revision modified, long version) {
         this(key, value, created, modified, version, LeaseId.NONE);
     }

@@ -11,6 +11,6 @@ public sealed interface LeadershipOutcome {
     /** There is no such member. */
     record NoSuchMember() implements LeadershipOutcome {}
 
-    /** The wanted member did not take over in time; it may be down or far behind. */
+    /** The target member did not take over in time; it may be down or far behind. */
     record NotTaken() implements LeadershipOutcome {}
 }

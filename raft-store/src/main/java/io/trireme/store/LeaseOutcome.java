@@ -5,10 +5,10 @@ public sealed interface LeaseOutcome {
     /** The lease was granted or renewed, with its full TTL. */
     record Granted(LeaseId id, long ttlSeconds) implements LeaseOutcome {}
 
-    /** The lease is over, and its keys are deleted. */
+    /** The lease was revoked, and its keys are deleted. */
     record Ended(Revision revision) implements LeaseOutcome {}
 
-    /** There is such a lease already. */
+    /** A lease with this id already exists. */
     record Exists() implements LeaseOutcome {}
 
     /** The lease does not exist or has expired. */

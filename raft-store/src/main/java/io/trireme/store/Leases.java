@@ -21,20 +21,20 @@ public interface Leases {
     /** Renews a lease for its full TTL. */
     LeaseOutcome renew(LeaseId id);
 
-    /** Ends a lease and deletes its keys, all at one revision. */
+    /** Revokes a lease and deletes its keys, all at one revision. */
     LeaseOutcome revoke(LeaseId id);
 
-    /** A lease as it is now; linearizable. */
+    /** Returns a lease's current state; linearizable. */
     Optional<LeaseStatus> find(LeaseId id);
 
     /** All leases, in the order of their ids; linearizable. */
     List<LeaseId> all();
 
     /**
-     * A lease.
+     * The state of a lease.
      *
-     * @param remainingSeconds about how long it still lasts, as this member knows
-     * @param keys the keys that go with it, in order
+     * @param remainingSeconds this member's estimate of the remaining TTL
+     * @param keys the attached keys, in order
      */
     record LeaseStatus(LeaseId id, long ttlSeconds, long remainingSeconds, List<Bytes> keys) {}
 }

@@ -48,9 +48,9 @@ public interface Members {
     /**
      * A member.
      *
-     * @param address where the others reach it, {@code host:port}
-     * @param clientUrl where clients of etcd's API reach it, if the group knows
-     * @param learner whether it follows without a vote
+     * @param address its peer address, {@code host:port}
+     * @param clientUrl its etcd API URL, if the cluster knows it
+     * @param learner whether it is a non-voting member
      */
     record Member(String id, String address, Optional<String> clientUrl, boolean learner) {
         public Member {

@@ -7,10 +7,10 @@ import java.util.List;
 /** The result of a membership change. */
 public sealed interface MembershipOutcome {
     /**
-     * It is done.
+     * The change was applied.
      *
-     * @param member the one that the change is about, as it is now, or, if it was removed, was
-     * @param members all members now
+     * @param member the affected member after the change; for a removal, before it
+     * @param members all members after the change
      */
     record Changed(Members.Member member, List<Members.Member> members)
             implements MembershipOutcome {
@@ -21,9 +21,9 @@ public sealed interface MembershipOutcome {
     }
 
     /**
-     * Nothing was changed.
+     * The change was rejected, and nothing was changed.
      *
-     * @param sentence why, for an operator
+     * @param sentence the reason, for an operator
      */
     record Refused(Refusal refusal, String sentence) implements MembershipOutcome {
         public Refused {

@@ -18,9 +18,9 @@ public sealed interface Operation {
     }
 
     /**
-     * Deletes all keys of a range.
+     * Deletes all keys in a range.
      *
-     * @param previous whether the outcome shows what was deleted; else it only says how much
+     * @param previous whether the outcome includes the deleted entries, or only their count
      */
     record Delete(KeyRange range, boolean previous) implements Operation {
         public Delete {
@@ -33,8 +33,8 @@ public sealed interface Operation {
     }
 
     /**
-     * Reads what the transaction sees at this step, or an older state if the options name one. A
-     * revision that cannot be read before the transaction refuses it.
+     * Reads the transaction's state at this step, or an older revision if the options name one. The
+     * transaction is rejected if that revision was not readable before it.
      */
     record Get(KeyRange range, RangeOptions options) implements Operation {
         public Get {
@@ -43,13 +43,13 @@ public sealed interface Operation {
         }
 
         /**
-         * @param limit at most so many entries, in key order; 0 means all
+         * @param limit the maximum number of entries, in key order; 0 means all
          */
         public Get(KeyRange range, int limit) {
             this(range, RangeOptions.ALL.withLimit(limit));
         }
     }
 
-    /** A transaction in the transaction; its compares see the state before the outermost one. */
+    /** A nested transaction. Its compares see the state before the outermost transaction. */
     record Nested(Transaction transaction) implements Operation {}
 }

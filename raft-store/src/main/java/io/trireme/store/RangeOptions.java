@@ -32,7 +32,7 @@ public record RangeOptions(
         ENTRIES,
         /** Entries with empty values. */
         KEYS,
-        /** No entry; the count of all keys of the range, whatever the bounds. */
+        /** No entries, only the count of all keys in the range, ignoring the bounds. */
         COUNT
     }
 

@@ -7,10 +7,10 @@ public sealed interface RangeOutcome {
     /**
      * @param entries at most the request's limit, in the request's order
      * @param more whether the limit left entries out
-     * @param count how many keys the whole range holds, whatever the limit and the bounds; if the
-     *     request is not counted, only how many of them were looked at
-     * @param revision the revision that was read; of the present if the request named none
-     * @param present the newest revision that the member held when it read
+     * @param count the number of keys in the whole range, ignoring the limit and the bounds; for an
+     *     uncounted request, only the number of keys scanned
+     * @param revision the revision that was read; the current one if the request named none
+     * @param present the member's latest revision at the time of the read
      */
     record Found(
             List<KeyValue> entries, boolean more, long count, Revision revision, Revision present)

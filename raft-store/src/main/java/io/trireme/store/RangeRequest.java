@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 /**
  * A read of a range of keys.
  *
- * @param counted whether the answer says how many keys the whole range holds. With a limit that may
- *     cost more than the answer itself, since all that follows has to be looked at
+ * @param counted whether the response includes the number of keys in the whole range. With a limit
+ *     this may cost more than the read itself, because the rest of the range is scanned
  * @param pageBytes a read in key order ends with the entry that brings it to this size, and reports
  *     that there are more; 0 for no such limit
  */
@@ -36,7 +36,7 @@ public record RangeRequest(
         this(range, options, consistency, true);
     }
 
-    /** All of a range, now, in key order, linearizable. */
+    /** A linearizable read of a whole range at the current revision, in key order. */
     public static RangeRequest of(KeyRange range) {
         return new RangeRequest(range, RangeOptions.ALL, Consistency.LINEARIZABLE);
     }

@@ -4,16 +4,16 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.Comparator;
 
-/** The order of a read's entries. Entries that are equal in it stay in the order of their keys. */
+/** The order of a read's entries. Ties stay in key order. */
 public record Sort(Target target, boolean descending) {
-    /** The order in which the store holds them; costs nothing. */
+    /** The store's native order, which needs no sorting. */
     public static final Sort BY_KEY = new Sort(Target.KEY, false);
 
     public Sort {
         requireNonNull(target, "target");
     }
 
-    /** What entries are ordered by. */
+    /** The field to sort by. */
     public enum Target {
         KEY,
         VERSION,

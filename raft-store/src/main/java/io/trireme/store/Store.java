@@ -127,7 +127,9 @@ public interface Store extends AutoCloseable {
         return List.of();
     }
 
-    /** Hands leadership on if this member leads, stops, and frees the data folder. */
+    /**
+     * Transfers leadership if this member is the leader, then stops and unlocks the data directory.
+     */
     @Override
     void close();
 }

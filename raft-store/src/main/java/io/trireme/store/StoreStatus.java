@@ -5,15 +5,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What this member knows of the group, without asking anybody.
+ * This member's local view of the Raft group.
  *
  * @param self this member's id
  * @param leader the leader's id, if one is known
- * @param lastContact how long ago a quorum (leader) or the leader (follower) was last heard of
- * @param appliedIndex the last log entry that this member's state holds
- * @param lag committed log entries that are not applied here, as far as this member knows
- * @param fault why this member stopped serving by itself; one sentence, empty on a healthy member
- * @param peers all members; lag and applied index of others are known on the leader only
+ * @param lastContact the time since the last contact with a quorum (on the leader) or with the
+ *     leader (on a follower)
+ * @param appliedIndex the index of the last log entry that this member has applied
+ * @param lag the number of committed entries that this member knows of and has not applied
+ * @param fault one sentence on why this member stopped itself; empty on a healthy member
+ * @param peers all members; only the leader knows the others' lag and applied index
  */
 public record StoreStatus(
         String self,
@@ -29,7 +30,7 @@ public record StoreStatus(
         Optional<String> fault,
         List<Peer> peers) {
 
-    /** A member's part in the Raft group. */
+    /** A member's role in the Raft group. */
     public enum Role {
         LEADER,
         FOLLOWER,

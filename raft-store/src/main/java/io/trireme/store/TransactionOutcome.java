@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a transaction did.
+ * The result of a transaction.
  *
  * @param succeeded whether the compares held, so that the then-operations ran
- * @param results one per operation that ran, in order; none if the transaction was refused
- * @param revision the transaction's own revision if it changed something, else the present one
- * @param refusal why nothing ran, although the compares were fine
+ * @param results one per operation that ran, in order; none if the transaction was rejected
+ * @param revision the transaction's own revision if it changed something, otherwise the current one
+ * @param refusal the reason why nothing ran, other than the compares
  */
 public record TransactionOutcome(
         boolean succeeded,
@@ -21,24 +21,24 @@ public record TransactionOutcome(
         this(succeeded, results, revision, Optional.empty());
     }
 
-    /** What makes a step impossible; the whole transaction then does nothing. */
+    /** The reason why an operation cannot run. The whole transaction then has no effect. */
     public enum Refusal {
-        /** A put names a lease that does not exist, or no more. */
+        /** A put names a lease that does not exist or has expired. */
         LEASE_NOT_FOUND,
         /** A put keeps the value or lease of a key that does not exist. */
         KEY_NOT_FOUND,
-        /** A read names a revision below the compaction floor. */
+        /** A read names a revision below the compact revision. */
         REVISION_COMPACTED,
         /** A read names a revision that did not exist before the transaction. */
         REVISION_FUTURE,
-        /** A read finds, or a delete ends, more than a transaction may hold at once. */
+        /** The entries that a read or a delete covers exceed a transaction's size limit. */
         TOO_LARGE
     }
 
-    /** What one operation did. */
+    /** The result of one operation. */
     public sealed interface OperationResult {
         /**
-         * @param previous what the key held, if that was asked for
+         * @param previous the key's previous entry, if requested
          */
         record Stored(Optional<KeyValue> previous) implements OperationResult {
             public Stored() {
@@ -47,11 +47,11 @@ public record TransactionOutcome(
         }
 
         /**
-         * @param previous the entries that were deleted, in key order, if that was asked for
+         * @param previous the deleted entries in key order, if requested
          */
         record Deleted(long count, List<KeyValue> previous) implements OperationResult {}
 
-        /** As {@link RangeOutcome.Found} has them. */
+        /** The result of a read, with the fields of {@link RangeOutcome.Found}. */
         record Got(List<KeyValue> entries, boolean more, long count) implements OperationResult {}
 
         record Nested(TransactionOutcome outcome) implements OperationResult {}

@@ -9,7 +9,7 @@ public sealed interface WatchEvent {
     /** The revision of the change. */
     Revision revision();
 
-    /** What the key held before, unless it held nothing or that version is compacted. */
+    /** The key's previous entry; empty if there was none or it is compacted. */
     Optional<KeyValue> previous();
 
     record Put(KeyValue entry, Optional<KeyValue> previous) implements WatchEvent {

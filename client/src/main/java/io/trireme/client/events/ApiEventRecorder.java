@@ -33,9 +33,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes Events to the API server from one virtual thread. Notes wait in a queue of {@value
- * #QUEUE_SIZE}; when it is full, when an object is too noisy, the server stays away or the term of
- * a fenced client is over, they are dropped and counted in {@code event_recorder_dropped_total}.
+ * An event recorder that writes to the API server from one virtual thread. Events wait in a queue
+ * of {@value #QUEUE_SIZE}. They are dropped, and counted in {@code event_recorder_dropped_total},
+ * if the queue is full, an object has too many, the server stays unreachable, or a fenced client's
+ * term has ended.
  */
 public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ApiEventRecorder.class);
@@ -87,8 +88,8 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
     /**
      * Starts the writer.
      *
-     * @param component who notes, such as {@code deployment-controller}
-     * @param host on which machine; empty when it does not matter
+     * @param component the reporting component, such as {@code deployment-controller}
+     * @param host the reporting machine; may be empty
      */
     public static ApiEventRecorder open(
             ApiClient client,
@@ -275,16 +276,13 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
         return about.getNamespace() == null ? "default" : about.getNamespace();
     }
 
-    /**
-     * Writes the notes that still wait, for half a second at most, and drops the rest. May be
-     * called twice.
-     */
+    /** Flushes queued Events for at most half a second, and drops the rest; idempotent. */
     @Override
     public void close() {
         close(FLUSH_LIMIT);
     }
 
-    /** The same with another limit, for when someone waits. */
+    /** Like {@link #close()}, with the given time limit for flushing. */
     public void close(Duration flushMax) {
         closed = true;
         try {

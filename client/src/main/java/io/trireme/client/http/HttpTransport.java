@@ -26,9 +26,9 @@ import java.util.concurrent.Executors;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
- * Calls API servers over HTTP/2 (or 1.1, as the server likes) and TLS. Of several servers it keeps
- * to one, and goes on to the next when that cannot be reached or does not answer (see {@link
- * ServerChoice}).
+ * A transport to API servers over TLS, with HTTP/2 or HTTP/1.1 as the server prefers. It uses one
+ * server at a time, and fails over to the next if that one is unreachable or does not respond (see
+ * {@link ServerChoice}).
  */
 public final class HttpTransport implements ApiTransport {
     /** Makes an answer of a response whose head is there, until a deadline. */

@@ -9,13 +9,13 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 
 /**
- * How to reach the API servers.
+ * The addresses, TLS context and timeouts for calls to API servers.
  *
  * @param servers tried in this order; each {@code https://host:port}
- * @param connectLimit to open a connection, handshake included
- * @param callLimit for the whole answer of a server to a call, and for the head of a stream's
- * @param idleLimit a stream that is silent for longer counts as broken; well above the server's
- *     time between bookmarks, which is a minute
+ * @param connectLimit the timeout for connecting, including the handshake
+ * @param callLimit the timeout for a call's whole response, and for a stream's headers
+ * @param idleLimit the silence after which a stream is considered broken; keep it well above the
+ *     server's bookmark interval of one minute
  */
 public record HttpTransportConfig(
         List<URI> servers,
@@ -45,7 +45,7 @@ public record HttpTransportConfig(
         }
     }
 
-    /** Connect in 5 s, answer in 30 s, silence at most 150 s. */
+    /** Uses a connect timeout of 5 s, a call timeout of 30 s and an idle timeout of 150 s. */
     public static HttpTransportConfig of(List<URI> servers, SSLContext tls) {
         return new HttpTransportConfig(
                 servers,

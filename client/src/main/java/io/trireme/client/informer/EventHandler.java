@@ -3,16 +3,16 @@ package io.trireme.client.informer;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 
 /**
- * Hears of changes after the cache has them. All calls for one handler come from one thread, in the
- * order of the changes; a handler that blocks delays the handlers of its kind, so it should only
- * put keys on a {@code WorkQueue}. One that throws is logged and called again for the next change.
- * The objects are shared: never change them.
+ * A callback for changes, called after the cache is updated. All calls to one handler come from one
+ * thread, in order. A handler that blocks delays the other handlers of its informer, so it should
+ * only add keys to a {@code WorkQueue}. If it throws, the exception is logged and the handler still
+ * gets the next change. The objects are shared and must not be modified.
  */
 public interface EventHandler<T extends HasMetadata> {
     void added(T object);
 
     void updated(T before, T after);
 
-    /** The last known state; after a broken watch it may be older than the deletion. */
+    /** Receives the last known state, which may be stale after a broken watch. */
     void deleted(T object);
 }

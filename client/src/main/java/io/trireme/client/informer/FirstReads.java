@@ -5,10 +5,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets few informers at a time read the full state of their kinds. Those of a process begin
- * together, and what they read first is dear while code is cold: without turns all else in the
- * process would stand in line behind them, the renewal of its leases too. After a while they go on
- * without a turn, so that kinds that cannot be read hold up no others for long.
+ * A limit on how many informers read their initial state at once. The informers of a process start
+ * together, and these reads are expensive in a cold JVM. Without a limit they would delay
+ * everything else in the process, including Lease renewals. After a timeout an informer proceeds
+ * without a turn, so unreadable kinds do not block the others for long.
  */
 public final class FirstReads {
     private static final int COUNT_MAX = 3;
@@ -16,12 +16,12 @@ public final class FirstReads {
 
     private final Semaphore turns = new Semaphore(COUNT_MAX, true);
 
-    /** Waits for a turn, which ends when it is closed. */
+    /** Waits for a turn, which lasts until it is closed. */
     Turn take() throws InterruptedException {
         return new Turn(turns.tryAcquire(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS));
     }
 
-    /** Of one thread; may be closed again. */
+    /** A turn, used by one thread. Closing it is idempotent. */
     final class Turn implements AutoCloseable {
         private boolean held;
 

@@ -9,49 +9,53 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A copy, kept fresh by a watch, of all objects of a kind (or those of a selector). Any thread may
- * read it. Its objects are shared by all readers: never change one, build a new one from it.
+ * A local cache of all objects of a kind, or of those that match a selector, kept current by a
+ * watch. Any thread may read it. The objects are shared by all readers: copy one before you modify
+ * it.
  */
 public interface Informer<T extends HasMetadata> {
     Optional<T> find(ObjectKey key);
 
-    /** All objects, by key. */
+    /** Returns all objects, ordered by key. */
     List<T> list();
 
-    /** By name; the empty namespace holds the cluster-scoped objects. */
+    /**
+     * Returns a namespace's objects, ordered by name. The empty namespace holds cluster-scoped
+     * objects.
+     */
     List<T> listNamespace(String namespace);
 
-    /** Whether a namespace has no such object. */
+    /** Returns whether the cache has no object in a namespace. */
     default boolean isEmpty(String namespace) {
         return listNamespace(namespace).isEmpty();
     }
 
     /**
-     * The objects under a value of an index, by key.
+     * Returns the objects with an index value, ordered by key.
      *
-     * @throws IllegalArgumentException when no such index was added
+     * @throws IllegalArgumentException if the index does not exist
      */
     List<T> byIndex(String index, String value);
 
     /**
-     * Adds an index. One of that name which is there already stays, so those who share an informer
-     * have to mean the same by a name.
+     * Adds an index. An existing index of that name is kept, so all users of a shared informer must
+     * use a name for the same function.
      */
     void addIndex(String index, Function<T, List<String>> values);
 
-    /** Adds a handler; when objects are there already it first hears of each as added. */
+    /** Adds a handler. It first receives each cached object as an add. */
     void addHandler(EventHandler<T> handler);
 
-    /** True once the first full state is in the cache and the handlers have heard of it. */
+    /** Returns whether the initial state is cached and has been delivered to the handlers. */
     boolean hasSynced();
 
-    /** How far the cache is; empty before the first list. */
+    /** Returns the resourceVersion that the cache has reached; empty before the first list. */
     String lastResourceVersion();
 
     /**
-     * Waits until the cache has reached a revision, such as that of one's own last write.
+     * Waits until the cache has reached a revision, such as that of the caller's last write.
      *
-     * @return false when the time is over first
+     * @return false on a timeout
      */
     boolean awaitRevision(String resourceVersion, Duration limit) throws InterruptedException;
 }

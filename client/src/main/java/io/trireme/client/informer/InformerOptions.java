@@ -3,7 +3,7 @@ package io.trireme.client.informer;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Which objects an informer holds.
+ * The scope of an informer.
  *
  * @param namespace empty for all
  * @param labelSelector empty for all

@@ -14,13 +14,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a loop has written to the objects of one cache, and that may not show yet, by the object
- * that the loop wrote it for. A loop plans only for what {@link #findSettled} finds; planning from
- * a cache that misses its own writes would, for example, make the same missing pod twice. Any
- * thread may use it.
+ * A controller's writes that one cache may not show yet, by the key of the object being reconciled.
+ * A controller plans only for objects that {@link #findSettled} returns. Planning from a cache that
+ * lacks its own writes would, for example, create the same missing pod twice. Thread-safe.
  *
- * <p>There is no limit in time: a cache that is cut off for long misses more, and sees all in order
- * once it is back. Client-go's expectations lapse after five minutes.
+ * <p>Entries never expire, whereas client-go's expectations do after five minutes. A cache that is
+ * disconnected for long misses more changes, and receives them all in order once it reconnects.
  */
 public final class OwnWrites<T extends HasMetadata> {
     private record Deletion(ObjectKey key, String uid) {}
@@ -35,20 +34,20 @@ public final class OwnWrites<T extends HasMetadata> {
     private final Map<ObjectKey, Pending> pendingByKey = new HashMap<>();
 
     /**
-     * @param cache of all that is written; it alone can tell when it shows that
+     * @param cache the cache of the written objects, which determines when a write is visible
      */
     public OwnWrites(Informer<T> cache) {
         this.cache = requireNonNull(cache, "cache");
     }
 
-    /** Remembers a create, update or patch by the object that the server answered with. */
+    /** Records a create, update or patch, given the object in the server's response. */
     public synchronized void wrote(ObjectKey key, T answer) {
         var pending = pending(key);
         long revision = Long.parseLong(answer.getMetadata().getResourceVersion());
         pending.revision = Math.max(pending.revision, revision);
     }
 
-    /** Remembers a deletion that the server accepted. */
+    /** Records a deletion that the server accepted. */
     public synchronized void deleted(ObjectKey key, T object) {
         pending(key)
                 .deletions
@@ -56,23 +55,23 @@ public final class OwnWrites<T extends HasMetadata> {
     }
 
     /**
-     * Remembers a write whose outcome is unknown. Nothing is settled for the key until {@link
-     * #resolve} has told how far the cache must be to show it.
+     * Records a write with an unknown outcome. The key is not settled until {@link #resolve}
+     * determines the revision that the cache must reach.
      */
     public synchronized void outcomeUnknown(ObjectKey key) {
         pending(key).inDoubt = true;
     }
 
-    /** True after {@link #outcomeUnknown} until {@link #resolve}. */
+    /** Returns true between {@link #outcomeUnknown} and {@link #resolve}. */
     public synchronized boolean inDoubt(ObjectKey key) {
         var pending = pendingByKey.get(key);
         return pending != null && pending.inDoubt;
     }
 
     /**
-     * Ends the doubt with what a read past all caches has found.
+     * Resolves unknown outcomes with the result of an uncached read.
      *
-     * @param found all objects that the unknown writes may have left
+     * @param found all objects that those writes may have left
      */
     public synchronized void resolve(ObjectKey key, Collection<T> found) {
         pending(key).inDoubt = false;
@@ -84,18 +83,18 @@ public final class OwnWrites<T extends HasMetadata> {
     }
 
     /**
-     * The key's own object as the cache shows it after all writes made for it. Empty as long as one
-     * is missing, or when the object is gone. What was found before the cache had settled may be
-     * older than the last write, and is no ground to act on.
+     * Returns the key's own object once the cache shows all writes made for it. The result is empty
+     * while a write is missing or if the object is deleted. An object read before the cache settled
+     * may be older than the last write, so do not act on it.
      */
     public Optional<T> findSettled(ObjectKey key) {
         return settled(key) ? cache.find(key) : Optional.empty();
     }
 
     /**
-     * True when the cache shows all writes made for a key: it has reached their revision, and what
-     * was deleted is gone from it or marked as being deleted. For a cache of other objects than the
-     * key's own; they are to be read afterwards.
+     * Returns whether the cache shows all writes made for a key: it has reached their revision, and
+     * deleted objects are absent or terminating. Use this for a cache of objects other than the
+     * key's own, and read them after the call.
      */
     public synchronized boolean settled(ObjectKey key) {
         var pending = pendingByKey.get(key);
@@ -110,7 +109,7 @@ public final class OwnWrites<T extends HasMetadata> {
         return false;
     }
 
-    /** Drops what is known of a key whose object is gone. */
+    /** Forgets a key whose object is deleted. */
     public synchronized void forget(ObjectKey key) {
         pendingByKey.remove(key);
     }

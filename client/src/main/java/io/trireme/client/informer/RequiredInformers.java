@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The informers that one reader asks for, of those that it shares with others. It can work as soon
- * as these have their first full state: a server may lack a kind that only some read. All are asked
- * for before anyone waits.
+ * The shared informers that one reader needs. The reader can start as soon as these have synced,
+ * even if the server lacks a kind that only other readers need. Request all informers before
+ * waiting.
  */
 public final class RequiredInformers {
     private final SharedInformers shared;
@@ -31,7 +31,10 @@ public final class RequiredInformers {
         return informer(ResourceType.of(type), options);
     }
 
-    /** {@link SharedInformers#informer(ResourceType, InformerOptions)}, to be waited for. */
+    /**
+     * Like {@link SharedInformers#informer(ResourceType, InformerOptions)}, and adds the informer
+     * to those that {@link #awaitSynced} waits for.
+     */
     public <T extends HasMetadata> Informer<T> informer(
             ResourceType<T> type, InformerOptions options) {
         CachedInformer<T> informer = shared.cached(type, options);
@@ -40,23 +43,23 @@ public final class RequiredInformers {
     }
 
     /**
-     * An informer that nobody waits for: the reader can do without, and has to ask {@link
-     * Informer#hasSynced} each time.
+     * Returns an informer that is not waited for. The reader must work without it, and check {@link
+     * Informer#hasSynced} before each use.
      */
     public <T extends HasMetadata> Informer<T> optional(ResourceType<T> type) {
         return shared.informer(type, InformerOptions.ALL);
     }
 
     /**
-     * Waits until all that were asked for have their first full state.
+     * Waits until all required informers have synced.
      *
-     * @return false when the time is over first
+     * @return false on a timeout
      */
     public boolean awaitSynced(Duration limit) throws InterruptedException {
         return CachedInformer.awaitSynced(required, limit);
     }
 
-    /** An object of each kind that was asked for, if there is one. */
+    /** Returns one object of each requested kind that has any. */
     public List<HasMetadata> samples() {
         return required.stream()
                 .<HasMetadata>flatMap(informer -> informer.list().stream().limit(1))

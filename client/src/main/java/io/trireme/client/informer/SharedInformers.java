@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * One informer per kind and options, shared by all who ask. Each has two virtual threads, one that
- * follows the server and one that delivers; both end with {@link #close}.
+ * A factory that shares one informer per kind and options among all callers. Each informer has two
+ * virtual threads: one watches the server, and one delivers changes. {@link #close} stops them.
  */
 public final class SharedInformers implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedInformers.class);
@@ -52,7 +52,7 @@ public final class SharedInformers implements AutoCloseable {
     }
 
     /**
-     * @param firstReads taken in turns with other informers of the process
+     * @param firstReads the limit on initial reads, shared with the process's other informers
      */
     public SharedInformers(
             ApiClient client,
@@ -66,17 +66,17 @@ public final class SharedInformers implements AutoCloseable {
     }
 
     /**
-     * Takes something out of each object of a kind before it is kept, to save memory; only what
-     * none of those who share these informers reads or writes back. Call it before the first
-     * informer of the kind is asked for.
+     * Removes fields from each object of a kind before it is cached, to save memory. Remove only
+     * fields that no user of these informers reads or writes back. Call this before the first
+     * informer of the kind is requested.
      *
-     * @param what changes the object
+     * @param what modifies the object
      */
     public synchronized <T extends HasMetadata> void drop(Class<T> type, Consumer<T> what) {
         drop(ResourceType.of(type), what);
     }
 
-    /** As above, for a resource that may be known at run time only. */
+    /** Like {@link #drop(Class, Consumer)}, for a resource that may be known only at run time. */
     public synchronized <T extends HasMetadata> void drop(ResourceType<T> type, Consumer<T> what) {
         drops.put(type, requireNonNull(what, "what"));
     }
@@ -85,12 +85,12 @@ public final class SharedInformers implements AutoCloseable {
         return informer(type, InformerOptions.ALL);
     }
 
-    /** The informer for a kind; asked for after the start it starts at once. */
+    /** Returns the informer for a kind. After {@link #start}, a new informer starts at once. */
     public <T extends HasMetadata> Informer<T> informer(Class<T> type, InformerOptions options) {
         return informer(ResourceType.of(type), options);
     }
 
-    /** The informer for a resource that may be known at run time only. */
+    /** Returns the informer for a resource that may be known only at run time. */
     public <T extends HasMetadata> Informer<T> informer(
             ResourceType<T> type, InformerOptions options) {
         return cached(type, options);
@@ -112,7 +112,7 @@ public final class SharedInformers implements AutoCloseable {
         return informer;
     }
 
-    /** The informer of all objects of a resource, if someone has asked for it. */
+    /** Returns the informer for all objects of a resource, if one was requested. */
     public synchronized Optional<Informer<? extends HasMetadata>> find(
             String group, String version, String resource) {
         return informers.entrySet().stream()
@@ -143,7 +143,7 @@ public final class SharedInformers implements AutoCloseable {
                 new CachedInformer<>(name, queue));
     }
 
-    /** Starts all informers; calling it again does nothing. */
+    /** Starts all informers; idempotent. */
     public synchronized void start() {
         if (started || closed) {
             return;
@@ -159,9 +159,9 @@ public final class SharedInformers implements AutoCloseable {
     }
 
     /**
-     * Waits until every informer asked for so far has its first full state.
+     * Waits until all informers requested so far have synced.
      *
-     * @return false when the time is over first
+     * @return false on a timeout
      */
     public boolean awaitSynced(Duration limit) throws InterruptedException {
         return CachedInformer.awaitSynced(all(), limit);
@@ -173,22 +173,22 @@ public final class SharedInformers implements AutoCloseable {
         return all;
     }
 
-    /** Has all handlers hear of every object again, as added; returns at once. */
+    /** Delivers every cached object to all handlers again, as an add. Does not block. */
     public synchronized void replay() {
         informers.values().forEach(running -> running.queue().replay());
     }
 
-    /** The same of the objects of one namespace. */
+    /** Like {@link #replay()}, for the objects of one namespace. */
     public synchronized void replay(String namespace) {
         informers.values().forEach(running -> running.queue().replay(namespace));
     }
 
-    /** Resources whose first full state is still missing, for a readiness report. */
+    /** Returns the resources that have not synced, for a readiness report. */
     public List<String> unsynced() {
         return CachedInformer.unsynced(all());
     }
 
-    /** Stops all threads and waits for them; the caches can still be read. May be called twice. */
+    /** Stops all threads and waits for them; idempotent. The caches remain readable. */
     @Override
     public void close() {
         List<Running<?>> all;

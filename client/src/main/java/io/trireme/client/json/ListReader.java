@@ -9,12 +9,12 @@ import tools.jackson.core.JsonToken;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads a list item by item, without a tree of the whole in between. */
+/** Decodes a list item by item, without building a tree of the whole list. */
 public final class ListReader {
     private ListReader() {}
 
     /**
-     * @throws MalformedObjectException when the bytes are no list of such objects
+     * @throws MalformedObjectException if the bytes are not a list of this type
      */
     public static <T> ObjectList<T> read(byte[] json, Class<T> type) {
         try (var parser = ObjectCodec.MAPPER.createParser(json)) {

@@ -1,6 +1,6 @@
 package io.trireme.client.json;
 
-/** The server sent JSON that is not what its path promises. */
+/** The server's JSON does not have the type expected for the request's path. */
 public final class MalformedObjectException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

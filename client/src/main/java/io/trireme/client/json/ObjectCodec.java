@@ -21,11 +21,11 @@ import tools.jackson.databind.json.JsonMapper;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * JSON of fabric8's models. Fields that a model does not know are kept in its additional properties
- * and written back, so that a read-change-write loses nothing. Managed fields are passed over.
+ * The JSON codec for fabric8's models. Unknown fields are kept in a model's additional properties
+ * and written back, so a read-modify-write loses nothing. Managed fields are skipped.
  *
- * <p>One mapper for the process: building the (de)serializers of Pod alone takes tens of
- * milliseconds, so they must be built once.
+ * <p>The process shares one mapper, because building the serializers and deserializers for Pod
+ * alone takes tens of milliseconds.
  */
 public final class ObjectCodec {
     static final JsonMapper MAPPER = mapper();
@@ -64,7 +64,7 @@ public final class ObjectCodec {
     }
 
     /**
-     * @throws MalformedObjectException when the bytes are no such object
+     * @throws MalformedObjectException if the bytes are not an object of this type
      */
     public static <T> T read(byte[] json, Class<T> type) {
         // Elsewhere a field of this name may be anything.
@@ -93,7 +93,7 @@ public final class ObjectCodec {
         }
     }
 
-    /** An object of which nothing but the metadata is known. */
+    /** Creates an object that has only metadata. */
     static <T extends HasMetadata> T only(ObjectMeta metadata, Class<T> type) {
         try {
             T object = type.getDeclaredConstructor().newInstance();
@@ -104,7 +104,7 @@ public final class ObjectCodec {
         }
     }
 
-    /** A copy that shares nothing with the original. */
+    /** Returns a deep copy. */
     public static <T> T copy(T object) {
         @SuppressWarnings("unchecked") // The class of an object of type T is a class of T.
         var type = (Class<T>) object.getClass();

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Keeps equal parts of many objects once: the pods of a Deployment differ in little more than their
- * names. For objects that nobody changes any more. It remembers a bounded number of parts, of those
- * that share a slot the last or one that comes again and again, so what is rarely equal costs
- * nothing but a look. Not for more than one thread.
+ * An interner for equal parts of objects, such as the pods of a Deployment, which differ in little
+ * but their names. The objects must not be modified afterwards. Its table is bounded: each slot
+ * keeps the latest part or a frequent one, so a rarely repeated part costs only a lookup. Not
+ * thread-safe.
  */
 public final class SharedParts {
     private static final int SLOT_BITS_MIN = 8;
@@ -49,7 +49,7 @@ public final class SharedParts {
      */
     private int hash;
 
-    /** Replaces what an object holds by equal parts of earlier ones. */
+    /** Replaces parts of an object with equal parts of earlier objects. */
     public void shareIn(HasMetadata object) {
         shareFields(object);
     }

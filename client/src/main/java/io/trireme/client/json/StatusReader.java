@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads the {@code Status} of a refused call, also where a proxy answered with plain text. */
+/** Decodes the {@code Status} of a failed call, including a proxy's plain text response. */
 public final class StatusReader {
     private static final int TEXT_LENGTH_MAX = 512;
 

@@ -16,8 +16,8 @@ public final class WatchEventReader {
     private WatchEventReader() {}
 
     /**
-     * @throws ApiClientException when the line is an error of the server
-     * @throws MalformedObjectException when the line is no event
+     * @throws ApiClientException if the line is an error from the server
+     * @throws MalformedObjectException if the line is not an event
      */
     public static <T extends HasMetadata> WatchedEvent<T> read(byte[] line, Class<T> type) {
         try (var parser = ObjectCodec.MAPPER.createParser(WithoutManagedFields.ofEvent(line))) {

@@ -1,14 +1,14 @@
 package io.trireme.client.metrics;
 
 /**
- * Dropwizard's metrics have no labels, so a labelled one carries them in its name, in the form that
- * Prometheus' text has: {@code workqueue_depth{name="deployment"}}.
+ * Metric names with labels. Dropwizard's metrics have no labels, so they are encoded in the name,
+ * in Prometheus' text format: {@code workqueue_depth{name="deployment"}}.
  */
 public final class MetricName {
     private MetricName() {}
 
     /**
-     * @param labels label names and values in turn
+     * @param labels alternating label names and values
      */
     public static String of(String name, String... labels) {
         if (labels.length % 2 != 0) {

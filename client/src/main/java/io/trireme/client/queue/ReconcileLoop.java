@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Workers, each a virtual thread, that take keys from a queue and reconcile them. A key that fails
- * comes back with back-off and holds up no other. The queue is not the loop's: it lives on when the
- * loop is closed, so that the next loop (the next term as leader) finds what is to do.
+ * A set of virtual worker threads that take keys from a queue and reconcile them. A failed key is
+ * requeued with backoff and does not block others. The loop does not own the queue. The queue
+ * outlives it, so the loop of the next leader term finds the pending work.
  */
 public final class ReconcileLoop<K> implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ReconcileLoop.class);
@@ -115,9 +115,9 @@ public final class ReconcileLoop<K> implements AutoCloseable {
     }
 
     /**
-     * Interrupts the workers and waits until they have ended; may be called twice.
+     * Interrupts the workers and waits for them to exit; idempotent.
      *
-     * @return false when one still runs after the limit
+     * @return false if a worker is still running after the limit
      */
     public boolean close(Duration limit) throws InterruptedException {
         List<RestartingThread> running;
@@ -137,8 +137,8 @@ public final class ReconcileLoop<K> implements AutoCloseable {
     }
 
     /**
-     * Interrupts the workers and waits until all have ended, however long that takes and whoever
-     * interrupts it: the next loop over the queue may begin then.
+     * Interrupts the workers and waits for all to exit, without a timeout and despite interrupts.
+     * Another loop may then use the queue.
      */
     @Override
     public void close() {

@@ -3,13 +3,13 @@ package io.trireme.client.queue;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Brings what one key names closer to what it should be. */
+/** A function that moves the object of one key towards its desired state. */
 @FunctionalInterface
 public interface Reconciler<K> {
     /**
-     * Runs again and again; whatever it throws means to try again with back-off.
+     * Reconciles one key, and is called repeatedly. Any exception requeues the key with backoff.
      *
-     * @return when to look again without a change, if at all
+     * @return the delay after which to reconcile again without a change, if any
      */
     Optional<Duration> reconcile(K key) throws InterruptedException;
 }

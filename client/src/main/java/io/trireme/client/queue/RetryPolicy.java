@@ -3,15 +3,15 @@ package io.trireme.client.queue;
 import java.time.Duration;
 
 /**
- * How failed keys come back: each key waits twice as long after each failure, and all keys together
- * come at a limited rate. When very many fail at once, as in an outage, that rate would keep a key
- * that fails later, and once, from its work for minutes; so there is a longest wait for it.
+ * The retry policy for failed keys: exponential backoff per key, and a rate limit shared by all
+ * keys. When many keys fail at once, as in an outage, the rate limit could delay a later key for
+ * minutes after a single failure. So that delay has a maximum.
  *
- * @param backoffMin wait after a key's first failure
- * @param backoffMax longest wait of a key
- * @param perSecond retries per second of all keys, in the long run
- * @param burst retries that may come at once
- * @param rateWaitMax longest wait of a key for the sake of that rate
+ * @param backoffMin the delay after a key's first failure
+ * @param backoffMax the maximum backoff of a key
+ * @param perSecond the sustained rate of retries of all keys
+ * @param burst the number of retries allowed at once
+ * @param rateWaitMax the maximum delay that the rate limit adds
  */
 public record RetryPolicy(
         Duration backoffMin,
@@ -19,7 +19,7 @@ public record RetryPolicy(
         double perSecond,
         int burst,
         Duration rateWaitMax) {
-    /** What client-go's controllers use; those know no longest wait for the rate. */
+    /** The defaults of client-go's controllers, plus a maximum delay for the rate limit. */
     public static final RetryPolicy DEFAULT =
             new RetryPolicy(
                     Duration.ofMillis(5),
@@ -28,7 +28,7 @@ public record RetryPolicy(
                     100,
                     Duration.ofSeconds(30));
 
-    /** The same wait after each failure, however many keys fail. */
+    /** A constant delay after each failure, however many keys fail. */
     public static RetryPolicy every(Duration period) {
         return new RetryPolicy(period, period, DEFAULT.perSecond(), DEFAULT.burst(), Duration.ZERO);
     }
@@ -44,9 +44,9 @@ public record RetryPolicy(
     }
 
     /**
-     * The wait after {@code failures} earlier failures of the same key.
+     * Returns the delay after {@code failures} earlier failures of the same key.
      *
-     * @param failures 0 for the first
+     * @param failures 0 for the first failure
      */
     Duration backoff(int failures) {
         // 2^62 ns is longer than any sensible maximum; beyond it the shift would overflow.

@@ -3,8 +3,8 @@ package io.trireme.client.queue;
 import java.time.Duration;
 
 /**
- * A rate with bursts: tokens drip in, each use takes one, and a use may be booked ahead. Times are
- * nanoseconds of one monotonic clock. Not for more than one thread.
+ * A token bucket rate limiter that allows bursts and reservations. Times are nanoseconds of one
+ * monotonic clock. Not thread-safe.
  */
 public final class TokenBucket {
     private final long nanosPerToken;
@@ -23,8 +23,8 @@ public final class TokenBucket {
     }
 
     /**
-     * Books one token and says how long to wait until it is there. Where more are booked than the
-     * longest wait has room for, the rate is left: all who come then wait just as long.
+     * Reserves one token and returns the delay until it is available. If reservations exceed {@code
+     * waitMax}, the rate is not enforced: every further caller waits {@code waitMax}.
      */
     public Duration reserve(long now, Duration waitMax) {
         long next = (fullAt - now > 0 ? fullAt : now) + nanosPerToken;
@@ -33,7 +33,7 @@ public final class TokenBucket {
         return Duration.ofNanos(Math.max(0, fullAt - now - capacityNanos));
     }
 
-    /** Takes a token if one is there now. */
+    /** Takes a token if one is available. */
     public boolean tryTake(long now) {
         long next = (fullAt - now > 0 ? fullAt : now) + nanosPerToken;
         if (next - now > capacityNanos) {

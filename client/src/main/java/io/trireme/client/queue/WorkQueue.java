@@ -18,11 +18,11 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Keys that need work, each at most once, in the order of their coming. Any thread adds; workers
- * {@link #take} and must say {@link #done}. It grows no further than the number of distinct keys.
- * It runs no thread of its own: those who wait in {@code take} see to delayed keys.
+ * A FIFO queue of distinct keys. Any thread may add keys. Workers {@link #take} a key and must then
+ * call {@link #done}. Its size is bounded by the number of distinct keys. It has no thread: workers
+ * waiting in {@code take} make delayed keys ready.
  *
- * @param <K> with value equality
+ * @param <K> a key type with value equality
  */
 public final class WorkQueue<K> implements AutoCloseable {
     private final LongSupplier nanoTime;
@@ -69,7 +69,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         metrics.register(name, gauge);
     }
 
-    /** Adds the key now; one that waits already is not added twice. Does nothing once closed. */
+    /** Adds the key unless it is already queued. Does nothing once the queue is closed. */
     public void add(K key) {
         lock.lock();
         try {
@@ -82,7 +82,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** Adds the key later; of several times for one key the earliest counts. */
+    /** Adds the key after a delay. If it is added with several delays, the earliest time wins. */
     public void addAfter(K key, Duration delay) {
         lock.lock();
         try {
@@ -95,17 +95,14 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /**
-     * Adds the key again after a failure, when its back-off is over and the common rate of retries
-     * allows it.
-     */
+    /** Requeues a failed key once its backoff and the shared rate limit allow it. */
     public void addRateLimited(K key) {
         retry(now -> state.addRateLimited(key, now));
     }
 
     /**
-     * Adds the key again when its back-off is over: for a failure that says nothing of the server,
-     * such as a lost race.
+     * Requeues a failed key after its backoff, without the shared rate limit. Use this for failures
+     * that do not indicate a server problem, such as a conflict.
      */
     public void addBackedOff(K key) {
         retry(now -> state.addBackedOff(key, now));
@@ -124,7 +121,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** Ends the key's back-off: its next failure counts as the first. */
+    /** Resets the key's backoff. */
     public void forget(K key) {
         lock.lock();
         try {
@@ -134,7 +131,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** Failures of a key since it was last forgotten. */
+    /** Returns the key's failures since the last {@link #forget}. */
     public int failures(K key) {
         lock.lock();
         try {
@@ -145,9 +142,9 @@ public final class WorkQueue<K> implements AutoCloseable {
     }
 
     /**
-     * Waits for a key. Until {@link #done} is called for it no other worker gets it.
+     * Waits for a key. No other worker gets that key until {@link #done} is called for it.
      *
-     * @return empty when the queue is closed
+     * @return empty if the queue is closed
      */
     public Optional<K> take() throws InterruptedException {
         lock.lockInterruptibly();
@@ -166,7 +163,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** Waits until there is a key for a worker, and leaves it there; or until it is closed. */
+    /** Waits until a key is ready or the queue is closed, without taking the key. */
     public void awaitKey() throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -195,7 +192,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** The worker no longer has the key; if it was added meanwhile it becomes ready again. */
+    /** Marks the key as processed. If it was added meanwhile, it becomes ready again. */
     public void done(K key) {
         lock.lock();
         try {
@@ -208,7 +205,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** The keys that a worker would get next, at most so many; they stay where they are. */
+    /** Returns up to {@code countMax} keys that workers would get next, without taking them. */
     public List<K> next(int countMax) {
         lock.lock();
         try {
@@ -218,7 +215,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** Drops all keys that no worker has, and what is known of their failures. */
+    /** Drops all keys that are not being processed, and their failure counts. */
     public void clear() {
         lock.lock();
         try {
@@ -228,7 +225,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** Keys that are ready for a worker. */
+    /** Returns the number of keys that are ready for a worker. */
     public int depth() {
         lock.lock();
         try {
@@ -238,7 +235,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /** Ends all waiting takes; keys not yet taken are dropped. */
+    /** Wakes all waiting workers and drops the keys that are not yet taken. */
     @Override
     public void close() {
         lock.lock();

@@ -2,7 +2,7 @@ package io.trireme.client.retry;
 
 import java.time.Duration;
 
-/** Pauses that double from a shortest to a longest one. Not for more than one thread. */
+/** Exponential backoff between a minimum and a maximum delay. Not thread-safe. */
 public final class Backoff {
     private final Duration min;
     private final Duration max;
@@ -17,7 +17,7 @@ public final class Backoff {
         this.pause = min;
     }
 
-    /** The next pause; the one after it is twice as long. */
+    /** Returns the next delay, and doubles the following one. */
     public Duration next() {
         Duration now = pause;
         Duration doubled = pause.multipliedBy(2);
@@ -25,7 +25,7 @@ public final class Backoff {
         return now;
     }
 
-    /** What failed works again: the next pause is the shortest. */
+    /** Resets the delay to the minimum, after a success. */
     public void reset() {
         pause = min;
     }

@@ -8,10 +8,10 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 
 /**
- * A virtual thread whose work begins anew when it fails, whatever it throws: a thread that just
- * ended would leave a process that looks healthy and does nothing. Between two tries it waits 100
- * ms, and twice as long after each failure, up to 30 s. It ends when its work returns or its owner
- * interrupts it; an interrupt from elsewhere is a failure like others.
+ * A virtual thread that restarts its work after any exception or error. Otherwise a failed thread
+ * would leave a process that looks healthy but does nothing. The delay before a restart doubles
+ * from 100 ms up to 30 s. The thread exits when its work returns or its owner interrupts it; any
+ * other interrupt is treated as a failure.
  */
 public final class RestartingThread {
     private static final Logger log = LoggerFactory.getLogger(RestartingThread.class);
@@ -21,7 +21,7 @@ public final class RestartingThread {
     /** Work that went on for longer had recovered. */
     private static final Duration RECOVERED = Duration.ofMinutes(1);
 
-    /** Has to find its way back after any line of its last run. */
+    /** The work, which must be able to resume after a failure at any point. */
     @FunctionalInterface
     public interface Work {
         void run() throws InterruptedException;
@@ -33,7 +33,7 @@ public final class RestartingThread {
     /** Whether the owner has interrupted it. */
     private volatile boolean interrupted;
 
-    /** A thread that does not run yet. */
+    /** Creates the thread without starting it. */
     public RestartingThread(String name, Work work) {
         this.work = requireNonNull(work, "work");
         this.thread = Thread.ofVirtual().name(name).unstarted(this::run);
@@ -45,7 +45,7 @@ public final class RestartingThread {
         return started;
     }
 
-    /** Call it once. */
+    /** Starts the thread; call it once. */
     public void start() {
         thread.start();
     }
@@ -82,21 +82,21 @@ public final class RestartingThread {
         }
     }
 
-    /** Has the work end; returns at once. */
+    /** Asks the work to stop, without waiting. */
     public void interrupt() {
         interrupted = true;
         thread.interrupt();
     }
 
-    /** Waits for the end, however long that takes. */
+    /** Waits for the thread to exit, without a timeout. */
     public void join() throws InterruptedException {
         thread.join();
     }
 
     /**
-     * Waits for the end.
+     * Waits for the thread to exit.
      *
-     * @return false when it still runs after the limit
+     * @return false if it is still running after the limit
      */
     public boolean join(Duration limit) throws InterruptedException {
         return !thread.isAlive() || thread.join(limit);

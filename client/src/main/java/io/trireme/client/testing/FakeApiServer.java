@@ -23,15 +23,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * A small API server in memory: any kind, without schemas. It keeps resourceVersions, conflicts,
- * uids, generations, finalizers, graceful deletion of bound pods, status as a subresource,
- * bindings, selectors (of any field), watches with bookmarks and initial events, and refuses writes
- * with a stale fence as Trireme's server does. It knows no defaults, no validation, no owner
- * references; a strategic merge patch is applied as a plain merge patch, so that lists are
- * replaced, but for {@code $deleteFromPrimitiveList}; so is an apply. What has {@code
- * spec.replicas} has a scale.
+ * A small in-memory API server for any kind, without schemas. Thread-safe.
  *
- * <p>All methods may be called from any thread.
+ * <p>It implements resourceVersions, conflicts, uids, generations, finalizers, graceful deletion of
+ * bound pods, the status subresource, bindings, selectors on any field, and watches with bookmarks
+ * and initial events. Like Trireme's server, it rejects writes with a stale fence. Any object with
+ * {@code spec.replicas} has a scale subresource.
+ *
+ * <p>It has no defaults, validation or handling of owner references. Strategic merge patches and
+ * applies are treated as merge patches, so they replace lists, except for {@code
+ * $deleteFromPrimitiveList}.
  */
 public final class FakeApiServer implements ApiTransport {
     private final FakeStorage storage;
@@ -45,8 +46,8 @@ public final class FakeApiServer implements ApiTransport {
     }
 
     /**
-     * Called before each call is served, on the caller's thread, without the server's lock: may
-     * throw, to fail the call, or wait, to delay it.
+     * Registers a hook that runs before each call, on the caller's thread and without the server's
+     * lock. It may throw to fail the call, or block to delay it.
      */
     public void intercept(Consumer<ApiCall> interceptor) {
         interceptors.add(interceptor);
@@ -56,22 +57,22 @@ public final class FakeApiServer implements ApiTransport {
         interceptors.clear();
     }
 
-    /** Every call so far, in the order of coming. */
+    /** Returns all calls so far, in order of arrival. */
     public List<ApiCall> calls() {
         return List.copyOf(calls);
     }
 
-    /** From now on the server refuses {@code sendInitialEvents}, as older ones do. */
+    /** Makes the server reject {@code sendInitialEvents}, as older servers do. */
     public synchronized void refuseInitialEvents() {
         initialEvents = false;
     }
 
-    /** Forgets the history: a watch from before now gets 410. */
+    /** Compacts the history, so a watch from an earlier revision gets 410. */
     public synchronized void compact() {
         storage.compact();
     }
 
-    /** Ends all watches, as a server does that stops. */
+    /** Ends all watches cleanly, as a stopping server does. */
     public synchronized void endWatches() {
         streams.forEach(FakeStream::end);
         streams.clear();
@@ -83,7 +84,7 @@ public final class FakeApiServer implements ApiTransport {
         streams.clear();
     }
 
-    /** Sends each watch a bookmark with the present revision. */
+    /** Sends each watch a bookmark with the current revision. */
     public synchronized void sendBookmarks() {
         streams.forEach(stream -> stream.bookmark(storage.revision(), false));
     }
@@ -92,7 +93,7 @@ public final class FakeApiServer implements ApiTransport {
         return storage.revision();
     }
 
-    /** Creates an object past all interceptors; returns it as stored. */
+    /** Creates an object, bypassing the interceptors, and returns it as stored. */
     public synchronized <T extends HasMetadata> T add(T object) {
         @SuppressWarnings("unchecked") // The class of an object of type T is a class of T.
         var type = (Class<T>) object.getClass();

@@ -23,7 +23,7 @@ public final class TlsContexts {
     private TlsContexts() {}
 
     /**
-     * For a client that proves who it is by other means, or not at all.
+     * Creates a context without a client certificate.
      *
      * @param ca PEM text of one or more certificates
      */

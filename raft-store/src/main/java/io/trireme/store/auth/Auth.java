@@ -1,14 +1,14 @@
 package io.trireme.store.auth;
 
 /**
- * Users and roles of a store, and changes on behalf of who comes through a door. They are part of
- * the replicated state, of snapshots and of backups.
+ * A store's users and roles, and writes on behalf of etcd API callers. Users and roles are part of
+ * the replicated state, snapshots and backups.
  */
 public interface Auth {
-    /** As this member knows; costs nothing, and works without a quorum. */
+    /** Returns this member's local state; cheap, and works without a quorum. */
     AuthState state();
 
-    /** With all that was acknowledged before the call; linearizable. */
+    /** Returns the state including every change acknowledged before the call; linearizable. */
     AuthState current();
 
     GuardedWrites as(Caller caller);

@@ -6,17 +6,17 @@ import io.trireme.store.Bytes;
 
 import java.util.Optional;
 
-/** A change of users, roles, or of whether they count. */
+/** A change of users, roles, or whether authentication is enabled. */
 public sealed interface AuthChange {
-    /** From now on, callers are asked who they are; does nothing if they are already. */
+    /** Enables authentication; does nothing if it is enabled. */
     record Enable() implements AuthChange {}
 
-    /** From now on they are not; all tokens end. Does nothing if they were not. */
+    /** Disables authentication and invalidates all tokens; does nothing if it is disabled. */
     record Disable() implements AuthChange {}
 
     /**
-     * Sets what tokens are signed with, unless there is something. It is no change of users and has
-     * no revision.
+     * Sets the token signing key, unless there is one. It does not change users and takes no
+     * revision.
      */
     record OfferTokenKey(Bytes key) implements AuthChange {
         public OfferTokenKey {
@@ -25,7 +25,7 @@ public sealed interface AuthChange {
     }
 
     /**
-     * @param passwordHash none for a user without a password
+     * @param passwordHash empty for a user without a password
      */
     record AddUser(String name, Optional<Bytes> passwordHash) implements AuthChange {
         public AddUser {
@@ -36,7 +36,10 @@ public sealed interface AuthChange {
 
     record DeleteUser(String name) implements AuthChange {}
 
-    /** Ends the user's tokens. A user without a password gets none by it, as in etcd. */
+    /**
+     * Changes a password and invalidates the user's tokens. As in etcd, a user without a password
+     * does not get one.
+     */
     record ChangePassword(String name, Bytes passwordHash) implements AuthChange {
         public ChangePassword {
             requireNonNull(name, "name");
@@ -50,7 +53,7 @@ public sealed interface AuthChange {
 
     record AddRole(String name) implements AuthChange {}
 
-    /** Takes it from all users too. */
+    /** Deletes a role and revokes it from all users. */
     record DeleteRole(String name) implements AuthChange {}
 
     record GrantPermission(String role, Permission permission) implements AuthChange {}

@@ -1,11 +1,11 @@
 package io.trireme.store.auth;
 
-/** The answer to an {@link AuthChange}. */
+/** The result of an {@link AuthChange}. */
 public sealed interface AuthOutcome {
     /**
-     * It is as was asked.
+     * The change is in effect.
      *
-     * @param revision the present auth revision
+     * @param revision the current auth revision
      */
     record Done(long revision) implements AuthOutcome {}
 

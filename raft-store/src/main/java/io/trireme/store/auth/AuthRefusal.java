@@ -1,14 +1,14 @@
 package io.trireme.store.auth;
 
-/** Why something about users was not done, or not for this caller. */
+/** The reason why an auth change or a caller was rejected. */
 public enum AuthRefusal {
-    /** Users cannot count before there is one named root. */
+    /** Authentication cannot be enabled before the user root exists. */
     ROOT_USER_MISSING,
-    /** Users cannot count before the user root has the role root. */
+    /** Authentication cannot be enabled before the user root has the role root. */
     ROOT_ROLE_MISSING,
     USER_EXISTS,
     USER_NOT_FOUND,
-    /** No name was given, or nobody said who they are. */
+    /** The name is empty, or the caller is anonymous. */
     USER_EMPTY,
     ROLE_EXISTS,
     ROLE_NOT_FOUND,
@@ -16,10 +16,10 @@ public enum AuthRefusal {
     ROLE_NOT_GRANTED,
     PERMISSION_NOT_GRANTED,
     PERMISSION_DENIED,
-    /** What was shown does not count any more: the user, or their password, is another. */
+    /** The credential is outdated: the user was replaced, or the password changed. */
     TOKEN_INVALID,
     NOT_ENABLED,
-    /** It would take from root what makes it root, or names no range. */
+    /** The change would remove root's privileges, or names an invalid range. */
     MANAGEMENT_INVALID,
     /** {@link AuthLimits#NAME_BYTES_MAX}. */
     NAME_TOO_LONG,

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** All users and roles as they were at one moment; immutable. */
+/** An immutable snapshot of all users and roles. */
 public final class AuthState implements AuthView {
     private final boolean enabled;
     private final long revision;
@@ -23,9 +23,10 @@ public final class AuthState implements AuthView {
     private final ConcurrentHashMap<String, Grants> grants = new ConcurrentHashMap<>();
 
     /**
-     * @param revision counts the changes of users, roles and of whether they count; from 1, as
-     *     etcd's does
-     * @param tokenKey what members sign tokens with; none until the first one is asked for
+     * @param revision the auth revision, which starts at 1 as in etcd and counts changes of users,
+     *     roles and the enabled flag
+     * @param tokenKey the key with which members sign tokens; empty until the first token is
+     *     requested
      */
     public AuthState(
             boolean enabled,

@@ -11,10 +11,10 @@ import java.util.Optional;
 /**
  * A user.
  *
- * @param passwordHash as the door made it; none for a user who has no password and is known by a
- *     certificate only
- * @param since the auth revision that made the user or their password; what was proven before, by
- *     another password or as another user of that name, counts no more
+ * @param passwordHash the hash that the etcd API computed; empty for a user who has no password and
+ *     authenticates only by certificate
+ * @param since the auth revision that created the user or set the password. Credentials from before
+ *     it, for an older password or an earlier user of that name, are invalid
  * @param roles by name
  */
 public record AuthUser(String name, Optional<Bytes> passwordHash, long since, List<String> roles) {
@@ -24,7 +24,7 @@ public record AuthUser(String name, Optional<Bytes> passwordHash, long since, Li
         roles = List.copyOf(roles);
     }
 
-    /** Whether the user may do all. */
+    /** Returns whether the user has the role root, which permits everything. */
     public boolean root() {
         return roles.contains(AuthView.ROOT);
     }
@@ -33,7 +33,7 @@ public record AuthUser(String name, Optional<Bytes> passwordHash, long since, Li
         return new AuthUser(name, hash, revision, roles);
     }
 
-    /** With one more role, in order. */
+    /** Returns a copy with the role added, keeping the roles sorted. */
     public AuthUser withRole(String role) {
         List<String> all = new ArrayList<>(roles);
         all.add(role);

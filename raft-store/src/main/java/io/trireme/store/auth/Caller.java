@@ -4,19 +4,21 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.OptionalLong;
 
-/** Who asks for something through a door. */
+/** The identity of an etcd API caller. */
 public sealed interface Caller {
-    /** Who operates the cluster, by a certificate that says so; may do all, user or not. */
+    /**
+     * The cluster's operator, identified by a certificate. It may do everything, with or without a
+     * user.
+     */
     record Operator() implements Caller {}
 
-    /** Whoever says nothing of themselves. */
+    /** An anonymous caller. */
     record Nobody() implements Caller {}
 
     /**
-     * Somebody who has shown to be of this name.
+     * A caller that authenticated under this name.
      *
-     * @param since the {@link AuthUser#since} of the password that was shown; none if it was a
-     *     certificate
+     * @param since the {@link AuthUser#since} of the presented password; empty for a certificate
      */
     record Named(String name, OptionalLong since) implements Caller {
         public Named {

@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** What a user may do by all of their roles together. */
+/** A user's permissions, merged from all of its roles. */
 public final class Grants {
     private final KeyRanges readable;
     private final KeyRanges writable;
@@ -32,10 +32,10 @@ public final class Grants {
     }
 
     /**
-     * How far a user may write from a key on.
+     * Finds the end of the writable range that starts at a key.
      *
-     * @return the first key that is not writable any more, empty bytes if all that follow are;
-     *     nothing if the key itself is not
+     * @return the first key that is not writable, or empty bytes if all following keys are
+     *     writable; an empty result if the key itself is not
      */
     public Optional<Bytes> writableUntil(Bytes key) {
         return writable.endAround(key);

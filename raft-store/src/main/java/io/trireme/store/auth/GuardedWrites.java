@@ -9,36 +9,35 @@ import io.trireme.store.Transaction;
 import io.trireme.store.TransactionOutcome;
 
 /**
- * What changes the store, on somebody's behalf. Whether they may is decided where the change is
- * applied, by the users and roles of that moment, so that what was taken from them before counts on
- * every member. What they may not do throws {@link DeniedException}; else these are the calls of
- * {@link io.trireme.store.Store}.
+ * Writes on behalf of a caller. Each is authorized when it is applied, against the users and roles
+ * at that point, so an earlier revocation holds on every member. A denied call throws {@link
+ * DeniedException}. Otherwise the calls behave like those of {@link io.trireme.store.Store}.
  */
 public interface GuardedWrites {
-    /** What {@link Need#of} says must be allowed. */
+    /** Requires the permissions that {@link Need#of} returns. */
     TransactionOutcome commit(Transaction transaction);
 
-    /** Every user may. */
+    /** Allowed for any user. */
     CompactionOutcome compact(Revision floor);
 
-    /** Every user may. */
+    /** Allowed for any user. */
     LeaseOutcome grantLease(LeaseId id, long ttlSeconds);
 
-    /** Any user. */
+    /** Allowed for any user. */
     LeaseOutcome renewLease(LeaseId id);
 
-    /** Who may write all keys that go with the lease. */
+    /** Requires write permission on all keys attached to the lease. */
     LeaseOutcome revokeLease(LeaseId id);
 
     /**
-     * Raises an alarm of a member, as a client may want it. Root only.
+     * Raises an alarm for a member at a client's request. Root only.
      *
-     * @return false if the member has one already
+     * @return false if the member already has one
      */
     boolean raise(Alarm alarm);
 
     /**
-     * Ends an alarm. If its cause lasts, it comes back. Root only.
+     * Clears an alarm. It is raised again if its cause persists. Root only.
      *
      * @return false if it was not raised
      */

@@ -11,7 +11,7 @@ import io.trireme.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What somebody must be allowed to do with all keys of a range. */
+/** A required permission on all keys of a range. */
 public record Need(Use use, KeyRange range) {
     public Need {
         requireNonNull(use, "use");
@@ -32,8 +32,8 @@ public record Need(Use use, KeyRange range) {
     }
 
     /**
-     * All that a transaction might do, whichever way it goes: what is compared must be readable, as
-     * must be what a put or a deletion shows of what was there.
+     * Returns the permissions for all branches of a transaction. Compared keys must be readable,
+     * and so must the previous values that a put or delete returns.
      */
     public static List<Need> of(Transaction transaction) {
         List<Need> needs = new ArrayList<>();

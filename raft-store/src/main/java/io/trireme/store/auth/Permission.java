@@ -8,11 +8,11 @@ import io.trireme.store.KeyRange;
 import java.util.Comparator;
 
 /**
- * What a role may do with keys. Two permissions of one role differ in key or end: a second one of
- * the same takes the first one's place.
+ * A role's permission on keys. A role has one permission per key and range end; granting another
+ * replaces it.
  *
- * @param rangeEnd as etcd's clients name ranges: empty for the key alone, a zero byte for all keys
- *     from the key on, else the first key that is not of the range any more
+ * @param rangeEnd as in etcd: empty for the key alone, a zero byte for all keys from the key on,
+ *     otherwise the exclusive end
  */
 public record Permission(Kind kind, Bytes key, Bytes rangeEnd) {
     /** The order in which a role keeps its permissions. */
@@ -27,7 +27,7 @@ public record Permission(Kind kind, Bytes key, Bytes rangeEnd) {
         requireNonNull(rangeEnd, "rangeEnd");
     }
 
-    /** What it allows. */
+    /** The permitted access. */
     public enum Kind {
         READ,
         WRITE,
@@ -42,7 +42,7 @@ public record Permission(Kind kind, Bytes key, Bytes rangeEnd) {
         }
     }
 
-    /** Whether it names a key at all, and a range that may hold one. */
+    /** Returns whether it has a key, and a range that can contain one. */
     public boolean valid() {
         return !key.isEmpty()
                 && (rangeEnd.isEmpty() || rangeEnd.equals(OPEN_END) || key.compareTo(rangeEnd) < 0);

@@ -25,7 +25,7 @@ import io.trireme.store.auth.Auth;
 
 import java.util.List;
 
-/** Hands every call to another store; a test overrides those that are to go wrong. */
+/** A store that delegates every call to another. A test overrides the calls that should fail. */
 public abstract class ForwardingStore implements Store {
     private final Store store;
 

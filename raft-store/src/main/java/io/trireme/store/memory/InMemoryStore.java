@@ -57,8 +57,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A store of one member that forgets everything when it is closed. It has no clock: a lease ends
- * when it is revoked, or when a test says so.
+ * A single-member store that loses its data when it is closed. It has no clock: a lease lasts until
+ * it is revoked or a test calls {@link #expire}.
  */
 public final class InMemoryStore implements Store {
     private static final String SELF = "memory";
@@ -126,7 +126,7 @@ public final class InMemoryStore implements Store {
         };
     }
 
-    /** What is compacted is deleted at once. */
+    /** Returns at once, because compaction deletes history immediately. */
     @Override
     public void awaitDeletion(Revision floor) {
         requireOpen();
@@ -257,12 +257,12 @@ public final class InMemoryStore implements Store {
         }
     }
 
-    /** Behaves from now on as if a quota were reached, until the alarm is disarmed. */
+    /** Behaves as if the quota were reached, until the alarm is disarmed. */
     public void fill() {
         apply(new Command.RaiseAlarm(SELF));
     }
 
-    /** Ends a lease as if its time were over. */
+    /** Expires a lease as if its TTL had elapsed. */
     public void expire(LeaseId id) {
         Optional<Lease> lease;
         try (RowView view = rows.view()) {

@@ -106,10 +106,11 @@ public final class RatisStore implements Store {
     private final Timer reads;
 
     /**
-     * Opens the data folder and joins the group; does not wait for a leader.
+     * Opens the data directory and joins the Raft group, without waiting for a leader.
      *
-     * @throws DataFolderException if the folder is another member's, or a file in it is damaged
-     * @throws DiskFullException if there is no room for it to go on
+     * @throws DataFolderException if the directory belongs to another member, or a file in it is
+     *     damaged
+     * @throws DiskFullException if the disk has too little free space
      */
     public static RatisStore open(StoreConfig config, MetricRegistry metrics) {
         var disk = DataDisk.of(config.dataFolder());
@@ -391,20 +392,20 @@ public final class RatisStore implements Store {
         return member.activities();
     }
 
-    /** What this member counts; {@link #status} holds the rest of what etcd has names for. */
+    /** Returns this member's metrics; {@link #status} has the other values of etcd's metrics. */
     public StoreMetrics metrics() {
         return metrics;
     }
 
     /**
-     * Completes with the cause when this member met a fault and stopped serving; the process should
-     * end then. Never completes otherwise.
+     * Completes with the cause when a fault stops this member; the process should then exit. It
+     * never completes otherwise.
      */
     public CompletableFuture<Throwable> fault() {
         return serving.fault();
     }
 
-    /** The data folder that this member takes part with, as far as its state knows. */
+    /** The id of this member's data directory, if its state records one. */
     Optional<UUID> enrolled() {
         return own.enrolled(config.self());
     }

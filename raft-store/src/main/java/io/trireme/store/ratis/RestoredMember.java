@@ -34,12 +34,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The data folder of a member that begins with a backup: as one of a group whose first entries were
- * purged up to a checkpoint, which is the backup. A member that joins later with an empty folder
- * therefore gets the checkpoint too, and never a log without what came before it.
+ * Creates a member's data directory from a backup. The backup becomes a checkpoint, and the log
+ * looks as if it had been purged up to it. A member that joins later with an empty directory
+ * therefore receives the checkpoint too, and never a log without the state before it.
  *
- * <p>All members of the new group must be made from the same file with the same first revision;
- * members that were not find out when they compare their hashes.
+ * <p>All members of the new group must be restored from the same file with the same first revision.
+ * Members that were not detect it when they compare their hashes.
  */
 public final class RestoredMember {
     /** The term and the entry that the checkpoint stands for; the log goes on behind it. */
@@ -59,15 +59,16 @@ public final class RestoredMember {
     }
 
     /**
-     * Makes a member's folder, which must be missing or empty. It is built beside its place, in
-     * {@code NAME.restoring}, and moved when it is whole.
+     * Creates a member's data directory, which must be missing or empty. It is built in the sibling
+     * directory {@code NAME.restoring}, and renamed when complete.
      *
-     * @param file is checked whole while it is read
-     * @param first the revision that the store begins with; what is older counts as compacted. To
-     *     fool nobody it must lie above all that the old cluster reached after the backup
-     * @return what the file was
-     * @throws io.trireme.store.backup.BackupFileException if the file is no whole backup
-     * @throws DataFolderException if the folder is not empty, or an earlier restore did not end
+     * @param file the backup, which is verified in full while it is read
+     * @param first the store's first revision; older ones are treated as compacted. It must exceed
+     *     every revision that the old cluster reached after the backup, or clients could be misled
+     * @return a summary of the backup
+     * @throws io.trireme.store.backup.BackupFileException if the file is not a complete backup
+     * @throws DataFolderException if the directory is not empty, or an earlier restore did not
+     *     finish
      */
     public static BackupSummary make(StoreConfig config, Path file, Revision first)
             throws IOException {

@@ -33,12 +33,12 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The data folder of a member that does not run, for when too few others are left to go on. Makes a
- * backup of all that it holds: its state, and every entry of its log behind that.
+ * The data directory of a stopped member, for recovery from a lost quorum. It writes a backup of
+ * the member's state and of all later entries in its log.
  *
- * <p>Nobody can say which of those entries were committed, so all count, as in etcd's {@code
- * --force-new-cluster}: a write that was answered as unknown may be there, and one that was
- * acknowledged while this member was behind is not. The folder stays as it is.
+ * <p>It is unknown which of those entries were committed, so all are applied, as with etcd's {@code
+ * --force-new-cluster}. A write with an unknown outcome may be included, and one that was
+ * acknowledged while this member lagged is not. The directory is not modified.
  */
 public final class SurvivingMember implements AutoCloseable {
     private final DataFolder.Identity identity;
@@ -55,9 +55,9 @@ public final class SurvivingMember implements AutoCloseable {
     }
 
     /**
-     * Keeps a server from being started on the folder until this is closed.
+     * Locks the directory until this is closed, so that no server starts on it.
      *
-     * @throws DataFolderException if it is no member's, is marked not to be served, or is in use
+     * @throws DataFolderException if it is not a member's, is marked as unusable, or is in use
      */
     public static SurvivingMember open(Path root) throws IOException {
         DataFolder folder = DataFolder.existing(root);
@@ -80,16 +80,16 @@ public final class SurvivingMember implements AutoCloseable {
     }
 
     /**
-     * What is there to recover.
+     * The recoverable content.
      *
-     * @param stateBytes of the state's files, which a recovery copies
-     * @param logBytes of the log, whose end it applies to the copy
-     * @param lastTerm of the last entry; of several survivors' folders, take the one with the
+     * @param stateBytes the size of the state's files, which a recovery copies
+     * @param logBytes the size of the log, whose tail it applies to the copy
+     * @param lastTerm the term of the last entry. Among several survivors, choose the one with the
      *     highest term, then the highest index
      */
     public record Content(long stateBytes, long logBytes, long lastTerm, long lastIndex) {}
 
-    /** Looks at the files' sizes and the end of the log, which takes a moment. */
+    /** Reads the files' sizes and the end of the log, which takes a moment. */
     public Content content() throws IOException {
         Optional<Path> checkpoint = Snapshots.newest(group.resolve("sm"));
         TermIndex received = checkpoint.map(Snapshots::entryOf).orElse(TermIndex.valueOf(0, -1));
@@ -118,9 +118,9 @@ public final class SurvivingMember implements AutoCloseable {
     }
 
     /**
-     * What was recovered.
+     * The result of a recovery.
      *
-     * @param replayed entries that were in the log and not in the state
+     * @param replayed the number of entries that were in the log but not in the state
      */
     public record Recovered(BackupSummary backup, long replayed) {
         public Recovered {
@@ -131,8 +131,8 @@ public final class SurvivingMember implements AutoCloseable {
     /**
      * Writes a backup.
      *
-     * @param scratch a folder that is not there yet, on any disk with room for the state; it is
-     *     deleted afterwards
+     * @param scratch a directory that does not exist yet, on any disk with space for the state; it
+     *     is deleted afterwards
      */
     public Recovered backup(Path scratch, Path file, Instant now) throws IOException {
         try {
@@ -156,10 +156,10 @@ public final class SurvivingMember implements AutoCloseable {
     }
 
     /**
-     * Reads all that {@link #backup} would.
+     * Reads everything that {@link #backup} would.
      *
-     * @param scratch a folder for RocksDB's code; it is deleted afterwards
-     * @throws DataFolderException if any of it is damaged
+     * @param scratch a directory for RocksDB's native library; it is deleted afterwards
+     * @throws DataFolderException if anything is damaged
      */
     public void check(Path scratch) throws IOException {
         try {

@@ -11,16 +11,17 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * One member of a replicated store.
+ * The configuration of one member.
  *
- * @param clusterId the same on all members and on no other cluster's; a data folder belongs to one
+ * @param clusterId the same on all members and unique to the cluster; a data directory belongs to
+ *     one cluster
  * @param self this member's id, a key of {@code peers}
- * @param peers every voting member, this one too, with the address it listens on for the others;
- *     once the group has agreed on its members, only this one's own address matters
- * @param dataFolder this member's own; made if it is not there
- * @param joins whether a member with an empty folder waits until a group that is there takes it in
- *     ({@link io.trireme.store.Members#add}), instead of making a new one with its peers
- * @param clientUrl where clients of etcd's API reach a member that joins; the group remembers it
+ * @param peers the peer address of every voting member, including this one. Once the group has
+ *     committed its membership, only this member's own address is used
+ * @param dataFolder this member's data directory; created if missing
+ * @param joins whether a member with an empty directory waits until an existing group adds it
+ *     ({@link io.trireme.store.Members#add}), instead of forming a new group with its peers
+ * @param clientUrl the etcd API URL of a joining member, which the group stores
  */
 public record StoreConfig(
         String clusterId,
@@ -98,7 +99,7 @@ public record StoreConfig(
                 clusterId, self, peers, folder, tls, limits, timeouts, upkeep, joins, clientUrl);
     }
 
-    /** The same member, as one that joins a group that is there. */
+    /** Returns a copy for a member that joins an existing group. */
     public StoreConfig joining(Optional<String> url) {
         return new StoreConfig(
                 clusterId, self, peers, dataFolder, tls, limits, timeouts, upkeep, true, url);

@@ -1,20 +1,21 @@
 package io.trireme.store.ratis.config;
 
 /**
- * Bounds of one member; when one is reached the call is refused, nothing grows.
+ * The limits of one member. At a limit, calls are rejected and nothing grows further.
  *
  * @param entryBytesMax the largest log entry, and so about the largest transaction
  * @param entryTransactionsMax transactions in one log entry
- * @param entriesInFlightMax entries that this member has proposed and not had answered
- * @param groupsInFlightMax entries of the log, each with what all members proposed meanwhile, that
- *     this member as the leader has on their way through it
+ * @param entriesInFlightMax entries that this member has proposed without a response yet
+ * @param groupsInFlightMax log entries in flight on the leader, each a batch of all members'
+ *     proposals
  * @param waitingMax calls that wait for their entry to be proposed
  * @param waitingBytesMax bytes of those calls
- * @param snapshotEntries a snapshot is made, and the log purged, after so many entries of the log
- * @param snapshotBytes or after so many bytes
- * @param blockCacheBytes RocksDB's cache of blocks
- * @param writeBufferBytes RocksDB's buffer of fresh rows; there may be four while much is written.
- *     The larger it is, the less do compactions write
+ * @param snapshotEntries the number of log entries after which a snapshot is taken and the log
+ *     purged
+ * @param snapshotBytes the same in bytes; the first limit reached applies
+ * @param blockCacheBytes RocksDB's block cache
+ * @param writeBufferBytes one RocksDB write buffer; there may be four under heavy writes. Larger
+ *     buffers make compactions write less
  * @param watchEvents recent events that are kept in memory for watches
  * @param watchBytes bytes of those events
  */
@@ -63,7 +64,7 @@ public record StoreLimits(
         }
     }
 
-    /** Made for tests of snapshots, which else need many entries. */
+    /** For tests of snapshots, which would otherwise need many entries. */
     public StoreLimits withSnapshotEntries(long entries) {
         return new StoreLimits(
                 entryBytesMax,

@@ -3,13 +3,13 @@ package io.trireme.store.ratis.config;
 import java.time.Duration;
 
 /**
- * Times of one member.
+ * The timeouts of one member.
  *
- * @param electionTimeoutMin a follower that hears nothing for longer may stand for election
- * @param electionTimeoutMax and does so at the latest after this
- * @param attempt one try to reach the leader; a write gets another 2 s for each MiB
- * @param request a call as a whole; afterwards it is unavailable, or its outcome unknown
- * @param close giving leadership away before stopping
+ * @param electionTimeoutMin the silence after which a follower may start an election
+ * @param electionTimeoutMax the silence after which it does so at the latest
+ * @param attempt one attempt to reach the leader; a write gets another 2 s for each MiB
+ * @param request a whole call; afterwards it fails as unavailable or with an unknown outcome
+ * @param close the leadership transfer before stopping
  */
 public record StoreTimeouts(
         Duration electionTimeoutMin,

@@ -5,12 +5,13 @@ import static java.util.Objects.requireNonNull;
 import java.nio.file.Path;
 
 /**
- * PEM files for mutual TLS between members. Whoever holds a certificate of this CA may write, so
- * the CA signs members of the store only.
+ * PEM files for mutual TLS between members. Any certificate of this CA may write, so the CA must
+ * sign only store members.
  *
- * @param authority the certificate of the CA
- * @param certificate this member's, for server and client use, naming the hosts it is reached by
- * @param key the certificate's key, PKCS #8
+ * @param authority the CA's certificate
+ * @param certificate this member's certificate, for server and client use, with the names of its
+ *     hosts
+ * @param key the certificate's private key
  */
 public record StoreTls(Path authority, Path certificate, Path key) {
     public StoreTls {

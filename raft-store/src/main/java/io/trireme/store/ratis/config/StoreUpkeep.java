@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a store may take and how much history it keeps; equal on all members, since whoever leads
- * acts by its own.
+ * A store's quota and history retention. Use the same values on all members, because the leader
+ * applies its own.
  *
  * @param versionDelay how long this member must have run before an upgraded cluster raises its
  *     version automatically; empty for never
@@ -18,7 +18,7 @@ import java.util.Optional;
 public record StoreUpkeep(
         SpaceQuota quota, HistoryRetention retention, Optional<Duration> versionDelay) {
 
-    /** etcd's: 2 GiB, and nothing is compacted by itself before that nears. */
+    /** The defaults of etcd: a quota of 2 GiB, and no automatic compaction until usage nears it. */
     public static final StoreUpkeep DEFAULT =
             new StoreUpkeep(SpaceQuota.DEFAULT, new HistoryRetention.Everything());
 
