@@ -8,21 +8,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /** Text as editors save it: UTF-8 or UTF-16, with or without a byte order mark. */
 public final class TextFiles {
     private TextFiles() {}
 
     /**
-     * Reads a file, without its byte order mark.
+     * Decodes a file's content, without its byte order mark.
      *
-     * @throws IOException if it is unreadable or has another encoding; the message then names the
-     *     line
+     * @param file the file's name, for the message
+     * @throws IOException if it has another encoding; the message names the line
      */
-    public static String read(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+    public static String decodeStrictly(byte[] bytes, String file) throws IOException {
         Charset charset = charset(bytes);
         var text = CharBuffer.allocate(bytes.length);
         boolean malformed =

@@ -9,6 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -48,7 +49,9 @@ public final class TokenFile {
      */
     public static TokenFile read(Path file) throws IOException {
         return parse(
-                TextFiles.read(file).lines().toList(),
+                TextFiles.decodeStrictly(Files.readAllBytes(file), file.toString())
+                        .lines()
+                        .toList(),
                 problem ->
                         log.atWarn()
                                 .addKeyValue("file", file)

@@ -185,7 +185,8 @@ public final class AddressChange {
         var edited = new LinkedHashMap<Path, String>();
         for (Path sibling :
                 SIBLINGS.stream().map(file::resolveSibling).filter(Files::exists).toList()) {
-            String before = TextFiles.read(sibling);
+            String before =
+                    TextFiles.decodeStrictly(Files.readAllBytes(sibling), sibling.toString());
             String after = replaceHost(before, config.raftBind().host(), host);
             if (after.equals(before)) {
                 continue;

@@ -192,7 +192,10 @@ final class AgentOptions {
         }
         return () -> {
             try {
-                return Optional.of(BootstrapToken.parse(TextFiles.read(tokenFile)));
+                return Optional.of(
+                        BootstrapToken.parse(
+                                TextFiles.decodeStrictly(
+                                        Files.readAllBytes(tokenFile), tokenFile.toString())));
             } catch (NoSuchFileException e) {
                 throw new AgentConfigException(
                         "the node has no valid certificate, and the token file "

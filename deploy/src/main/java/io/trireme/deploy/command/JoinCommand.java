@@ -15,6 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -74,7 +75,7 @@ public final class JoinCommand implements Callable<Integer> {
 
     static String readToken(Path file) throws IOException {
         try {
-            return TextFiles.read(file);
+            return TextFiles.decodeStrictly(Files.readAllBytes(file), file.toString());
         } catch (NoSuchFileException e) {
             throw new ConfigException("the token file " + file + " does not exist", e);
         }

@@ -43,7 +43,8 @@ public record ConfigText(Path file, String text) {
     private static final Pattern CANONICAL = Pattern.compile("true|false|0|[1-9][0-9]*");
 
     public static ConfigText read(Path file) throws IOException {
-        return new ConfigText(file, TextFiles.read(file));
+        return new ConfigText(
+                file, TextFiles.decodeStrictly(Files.readAllBytes(file), file.toString()));
     }
 
     /** A text as a YAML scalar. */

@@ -65,7 +65,7 @@ public final class Settings {
                 throw new ConfigException(
                         file + " exceeds the 1 MiB limit for a configuration file");
             }
-            text = TextFiles.read(file);
+            text = TextFiles.decodeStrictly(Files.readAllBytes(file), file.toString());
         } catch (NoSuchFileException e) {
             throw new ConfigException("the configuration " + file + " does not exist", e);
         } catch (IOException e) {

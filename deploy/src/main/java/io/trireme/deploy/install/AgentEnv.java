@@ -6,6 +6,7 @@ import io.trireme.deploy.config.HostPort;
 import io.trireme.node.agent.CaHash;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -46,7 +47,11 @@ record AgentEnv(String servers, String caHash, List<String> options) {
 
     static AgentEnv read(MachineFiles files) throws IOException {
         var values = new TreeMap<String, String>();
-        for (String line : TextFiles.read(files.agentEnv()).lines().toList()) {
+        for (String line :
+                TextFiles.decodeStrictly(
+                                Files.readAllBytes(files.agentEnv()), files.agentEnv().toString())
+                        .lines()
+                        .toList()) {
             String[] parts = line.split("=", 2);
             if (parts.length == 2) {
                 values.put(parts[0].strip(), parts[1].strip().replaceAll("^([\"'])(.*)\\1$", "$2"));

@@ -120,7 +120,12 @@ public final class Leave {
         steps.add(
                 new Step(
                         "keep the backups in " + backups + ", and their recovery key as " + kept,
-                        () -> MachineFiles.write(kept, TextFiles.read(files.recoveryKey()))));
+                        () ->
+                                MachineFiles.write(
+                                        kept,
+                                        TextFiles.decodeStrictly(
+                                                Files.readAllBytes(files.recoveryKey()),
+                                                files.recoveryKey().toString()))));
     }
 
     private void planForced(Optional<ServerConfig> server) throws IOException {
