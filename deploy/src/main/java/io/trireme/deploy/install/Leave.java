@@ -133,6 +133,7 @@ public final class Leave {
                 && server.get().members().size() == 1
                 && !Files.exists(PeerMarker.file(server.get()))) {
             requireDeleteCluster(server.get());
+            return;
         }
         server.ifPresent(
                 config ->

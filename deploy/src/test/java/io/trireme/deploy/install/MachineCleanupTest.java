@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 /** The files that the commands delete and keep, on a server without a node in a temporary root. */
 final class MachineCleanupTest {
     private final Set<Service> running = EnumSet.noneOf(Service.class);
+    private final List<String> reported = new ArrayList<>();
 
     @TempDir Path root;
 
@@ -77,7 +79,7 @@ final class MachineCleanupTest {
                         _ -> {
                             throw new AssertionError("this machine has no agent");
                         },
-                        _ -> {},
+                        reported::add,
                         Duration.ofMinutes(1),
                         InstantSource.system());
     }
@@ -107,6 +109,19 @@ final class MachineCleanupTest {
             assertFalse(Files.exists(gone), gone::toString);
         }
         assertEquals(Set.of(), running);
+    }
+
+    @Test
+    void lastServerIsNotSentToAnotherServer() throws Exception {
+        install(Map.of());
+
+        forceLeave();
+
+        assertEquals(
+                List.of(
+                        "a is the last server: the cluster is deleted with all its data and keys.",
+                        "Leaving takes these steps:"),
+                reported.subList(0, 2));
     }
 
     @Test
