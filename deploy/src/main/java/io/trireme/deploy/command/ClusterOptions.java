@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.install.MachineFiles;
 
 import picocli.CommandLine.Option;
@@ -53,6 +54,9 @@ final class ClusterOptions {
     /** The configuration of this machine's server, unless a local cluster exists or was named. */
     Optional<Path> installedServer() {
         boolean local = folder != null || Files.exists(place().folder());
+        if (!local && MachineFiles.SYSTEM.isWorker()) {
+            throw new ConfigException("this machine is a worker; run this command on a server");
+        }
         return Optional.of(MachineFiles.SYSTEM.serverConfig())
                 .filter(file -> !local && !Files.notExists(file));
     }

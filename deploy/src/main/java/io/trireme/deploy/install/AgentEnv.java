@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -47,11 +48,7 @@ record AgentEnv(String servers, String caHash, List<String> options) {
 
     static AgentEnv read(MachineFiles files) throws IOException {
         var values = new TreeMap<String, String>();
-        for (String line :
-                TextFiles.decodeStrictly(
-                                Files.readAllBytes(files.agentEnv()), files.agentEnv().toString())
-                        .lines()
-                        .toList()) {
+        for (String line : readText(files).lines().toList()) {
             String[] parts = line.split("=", 2);
             if (parts.length == 2) {
                 values.put(parts[0].strip(), parts[1].strip().replaceAll("^([\"'])(.*)\\1$", "$2"));
@@ -66,6 +63,20 @@ record AgentEnv(String servers, String caHash, List<String> options) {
                 Stream.of(values.getOrDefault("OPTIONS", "").split("\\s+"))
                         .filter(word -> !word.isEmpty())
                         .toList());
+    }
+
+    private static String readText(MachineFiles files) throws IOException {
+        return TextFiles.decodeStrictly(
+                Files.readAllBytes(files.agentEnv()), files.agentEnv().toString());
+    }
+
+    /** Puts a server first in {@code SERVERS}, and keeps the file's other servers and lines. */
+    static void addServer(MachineFiles files, HostPort server) throws IOException {
+        String line = "SERVERS=https://" + server + "," + read(files).servers();
+        MachineFiles.write(
+                files.agentEnv(),
+                readText(files)
+                        .replaceAll("(?m)^\\h*SERVERS\\h*=.*", Matcher.quoteReplacement(line)));
     }
 
     String text() {

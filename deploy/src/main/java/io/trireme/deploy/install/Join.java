@@ -51,8 +51,11 @@ public final class Join {
         }
         var record = new InstallRecord("join", spec.options(), token.caHash().toString());
         boolean resuming = !record.isNew(machine.files());
-        Optional<ServerSetup> setup =
-                resuming && isConfigured() ? Optional.empty() : prepare(resuming);
+        boolean configured = resuming && isConfigured();
+        if (configured && !spec.server()) {
+            addServerIfUnknown();
+        }
+        Optional<ServerSetup> setup = configured ? Optional.empty() : prepare(resuming);
         boolean _ =
                 machine.install(
                         record,
@@ -74,6 +77,21 @@ public final class Join {
     private boolean isConfigured() {
         return Files.exists(
                 spec.server() ? machine.files().serverConfig() : machine.files().agentEnv());
+    }
+
+    /** After a restore or an address change, a worker may know no server that still exists. */
+    private void addServerIfUnknown() throws IOException, InterruptedException {
+        if (Machine.serversOf(machine.findAgent().orElseThrow())
+                .contains(JoinClient.url(through))) {
+            return;
+        }
+        // The handshake fails, before anything is changed, unless the server has the cluster's CA.
+        SSLContext _ = pinnedTls();
+        AgentEnv.addServer(machine.files(), through);
+        machine.report("Added " + through + " to the agent's servers.");
+        if (machine.services().isRunning(Service.AGENT)) {
+            machine.services().restart(Service.AGENT);
+        }
     }
 
     /** Checks the cluster, the token and the machine. Returns what a server needs. */

@@ -50,6 +50,11 @@ public record MachineFiles(Path root) {
         return etc().resolve("pki");
     }
 
+    /** Whether this machine is a node and not a server. */
+    public boolean isWorker() {
+        return Files.exists(agentEnv()) && Files.notExists(serverConfig());
+    }
+
     Path agentEnv() {
         return etc().resolve("agent.env");
     }

@@ -170,6 +170,31 @@ final class MachineSetupTest {
     }
 
     @Test
+    void addedServerComesFirstAndTheRestOfAgentEnvStays() throws IOException {
+        var files = new MachineFiles(root);
+        String text = "# SERVERS=old\r\nSERVERS=LIST\r\nCA_HASH=h\r\nTRIREME_HEAP_MAX=1g\r\n";
+        Files.createDirectories(files.etc());
+        Files.writeString(files.agentEnv(), text.replace("LIST", "\"https://192.0.2.11:6443\""));
+
+        AgentEnv.addServer(files, new HostPort("2001:db8::21", 6443));
+
+        assertEquals(
+                text.replace("LIST", "https://[2001:db8::21]:6443,https://192.0.2.11:6443"),
+                Files.readString(files.agentEnv()));
+    }
+
+    @Test
+    void workerHasAnAgentAndNoServer() throws IOException {
+        var files = new MachineFiles(root);
+        Files.createDirectories(files.etc());
+        assertFalse(files.isWorker());
+        Files.createFile(files.agentEnv());
+        assertTrue(files.isWorker());
+        Files.createFile(files.serverConfig());
+        assertFalse(files.isWorker());
+    }
+
+    @Test
     void warningsPassAndFailuresAreListedTogether() throws IOException {
         var warnings = new ArrayList<String>();
         var checks = new Preflight(warnings::add);
