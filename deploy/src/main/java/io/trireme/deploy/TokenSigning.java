@@ -4,6 +4,7 @@ import io.trireme.apiserver.tokens.TokenClaims;
 import io.trireme.apiserver.tokens.TokenIssuer;
 import io.trireme.apiserver.tokens.TokenKeys;
 import io.trireme.controllers.accounttoken.AccountTokenSigner;
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.ClusterPki;
@@ -31,7 +32,8 @@ public final class TokenSigning {
                                 + file
                                 + " for service account tokens is missing or cannot be read; it must"
                                 + " be the same on all servers; copy it from another server or create"
-                                + " it with: ./trireme pki");
+                                + " it with: "
+                                + CommandHint.of("pki"));
             }
         }
         var tokens = config.tokens();

@@ -81,6 +81,28 @@ final class PackageScriptsTest {
     }
 
     @Test
+    void hintsOfAPackageNameTheCommandOnThePath(@TempDir Path empty) throws Exception {
+        install("one");
+        write(
+                "builds/current/runtime/bin/java",
+                """
+                #!/bin/bash
+                options=()
+                while [ "$1" != -cp ]; do options+=("$1"); shift; done
+                exec '%s/bin/java' "${options[@]}" -cp '%s' "${@:3}"
+                """
+                        .formatted(
+                                System.getProperty("java.home"),
+                                System.getProperty("java.class.path")));
+
+        var ended = run("bash", home + "/bin/trireme", "logs", "--dir", empty.toString());
+
+        assertEquals(
+                "trireme: no cluster in " + empty + "; create one with: trireme up",
+                ended.lines().getLast());
+    }
+
+    @Test
     void upgradeKeepsThePreviousBuildAndDeletesUnusedOnes() throws Exception {
         Path first = install("one");
         Path second = install("two");

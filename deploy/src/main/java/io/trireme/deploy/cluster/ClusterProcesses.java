@@ -1,5 +1,6 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 
 import java.io.IOException;
@@ -114,8 +115,8 @@ public final class ClusterProcesses {
         }
         if (find(server).isPresent()) {
             throw new ConfigException(
-                    "%s is running; remove it first with: ./trireme store member remove %s"
-                            .formatted(server, server));
+                    "%s is running; remove it first with: %s"
+                            .formatted(server, CommandHint.of("store member remove " + server)));
         }
         var command = new ArrayList<>(command(server));
         command.add("--join=true");

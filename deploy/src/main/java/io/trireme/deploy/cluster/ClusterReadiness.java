@@ -1,5 +1,6 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.deploy.status.ServerStatus;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
@@ -95,8 +96,8 @@ public final class ClusterReadiness {
             refuseDead(processes);
             if (System.nanoTime() - start > limit.toNanos()) {
                 throw new IOException(
-                        "not ready after %d s: %s; see: ./trireme logs"
-                                .formatted(limit.toSeconds(), missing));
+                        "not ready after %d s: %s; see: %s"
+                                .formatted(limit.toSeconds(), missing, CommandHint.of("logs")));
             }
             Thread.sleep(POLL);
         }
@@ -209,7 +210,8 @@ public final class ClusterReadiness {
                         name
                                 + " did not start: "
                                 + cluster.processes().exitReason(name)
-                                + "\nThe other processes are running; stop them with: ./trireme down");
+                                + "\nThe other processes are running; stop them with: "
+                                + CommandHint.of("down"));
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.trireme.deploy.cluster;
 
 import io.trireme.deploy.cluster.ClusterLayout.Member;
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
@@ -100,7 +101,8 @@ public final class LocalCluster {
                                         new ConfigException(
                                                 "no cluster in "
                                                         + place.folder()
-                                                        + "; create one with: ./trireme up"));
+                                                        + "; create one with: "
+                                                        + CommandHint.of("up")));
         return new LocalCluster(place.folder(), place.launcher(), layout);
     }
 
@@ -164,8 +166,13 @@ public final class LocalCluster {
             Place place, String what, int existing, Optional<Integer> wanted) {
         if (wanted.isPresent() && wanted.get() != existing) {
             throw new ConfigException(
-                    "the cluster in %s has %d %s, not %d; remove it first with: ./trireme down --delete"
-                            .formatted(place.folder(), existing, what, wanted.get()));
+                    "the cluster in %s has %d %s, not %d; remove it first with: %s"
+                            .formatted(
+                                    place.folder(),
+                                    existing,
+                                    what,
+                                    wanted.get(),
+                                    CommandHint.of("down --delete")));
         }
     }
 
@@ -173,8 +180,12 @@ public final class LocalCluster {
             Place place, NodeRuntime existing, Optional<NodeRuntime> wanted) {
         if (wanted.isPresent() && wanted.get() != existing) {
             throw new ConfigException(
-                    "the cluster in %s has the runtime %s, not %s; remove it first with: ./trireme down --delete"
-                            .formatted(place.folder(), existing, wanted.get()));
+                    "the cluster in %s has the runtime %s, not %s; remove it first with: %s"
+                            .formatted(
+                                    place.folder(),
+                                    existing,
+                                    wanted.get(),
+                                    CommandHint.of("down --delete")));
         }
     }
 

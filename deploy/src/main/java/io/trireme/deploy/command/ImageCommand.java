@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.localnodes.ContainerdCluster;
 
@@ -44,8 +45,9 @@ public final class ImageCommand implements Runnable {
         var cluster = LocalCluster.require(options.place());
         if (!cluster.layout().hasRealNodes()) {
             throw new ConfigException(
-                    "the cluster in %s has hollow nodes, which need no images; real nodes come with: sudo ./trireme up --runtime containerd"
-                            .formatted(cluster.folder()));
+                    "the cluster in %s has hollow nodes, which need no images; real nodes come with: sudo %s"
+                            .formatted(
+                                    cluster.folder(), CommandHint.of("up --runtime containerd")));
         }
         var out = output.isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
         try (var _ = LocalCluster.lock(cluster.folder())) {

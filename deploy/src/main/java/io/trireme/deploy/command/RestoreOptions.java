@@ -3,6 +3,7 @@ package io.trireme.deploy.command;
 import io.trireme.deploy.backup.SealedSecrets;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.cluster.RestoredCluster;
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.store.Revision;
@@ -152,8 +153,8 @@ final class RestoreOptions {
                         InstantSource.system(),
                         RandomGenerator.getDefault());
         out.printf(
-                "%nRestored. Start it with:%n  ./trireme up --dir %s%n",
-                ShellText.quoted(cluster.folder().toString()));
+                "%nRestored. Start it with:%n  %s %s%n",
+                CommandHint.of("up --dir"), ShellText.quoted(cluster.folder().toString()));
     }
 
     private void restoreServer(Path configurationFile, Path backup, Optional<Path> recoveryKey)

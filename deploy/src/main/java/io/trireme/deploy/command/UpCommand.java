@@ -6,6 +6,7 @@ import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.cluster.LocalCluster.Shape;
 import io.trireme.deploy.cluster.LocalSettings;
 import io.trireme.deploy.cluster.NodeRuntime;
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.localnodes.ContainerdCluster;
 import io.trireme.deploy.localnodes.Prerequisites;
@@ -184,7 +185,7 @@ public final class UpCommand implements Callable<Integer> {
             new ClusterReadiness(cluster, reader, tls)
                     .awaitAnswer(server, Duration.ofSeconds(waitSeconds));
         }
-        out.println("It is waiting to join. Next: ./trireme store member add " + server);
+        out.println("It is waiting to join. Next: " + CommandHint.of("store member add " + server));
     }
 
     private static SSLContext tls(LocalCluster cluster) {

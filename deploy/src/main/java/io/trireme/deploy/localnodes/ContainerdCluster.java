@@ -14,6 +14,7 @@ import io.trireme.deploy.cluster.AddressPlan;
 import io.trireme.deploy.cluster.ClusterProcesses;
 import io.trireme.deploy.cluster.JoinTokens;
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.localnodes.ProcessStarter.Placement;
 
@@ -169,7 +170,8 @@ public final class ContainerdCluster {
                         .orElseThrow(
                                 () ->
                                         new ConfigException(
-                                                "the cluster is not running; start it with: sudo ./trireme up"));
+                                                "the cluster is not running; start it with: sudo "
+                                                        + CommandHint.of("up")));
         starter.start(
                 server,
                 Placement.inNetwork(cgroups.controlPlane(), Namespaces.of(holder)),

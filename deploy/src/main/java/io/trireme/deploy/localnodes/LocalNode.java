@@ -3,6 +3,7 @@ package io.trireme.deploy.localnodes;
 import io.trireme.deploy.cluster.AddressPlan;
 import io.trireme.deploy.cluster.ClusterProcesses;
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.localnodes.ProcessStarter.Placement;
 import io.trireme.node.linux.Commands;
@@ -195,6 +196,7 @@ final class LocalNode {
                         () ->
                                 new ConfigException(
                                         process
-                                                + " is not running; start it with: sudo ./trireme up"));
+                                                + " is not running; start it with: sudo "
+                                                + CommandHint.of("up")));
     }
 }

@@ -1,6 +1,7 @@
 package io.trireme.deploy.localnodes;
 
 import io.trireme.deploy.cluster.ClusterProcesses;
+import io.trireme.deploy.config.CommandHint;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -111,7 +112,7 @@ final class ProcessStarter {
     /** Waits until a started process is ready, and fails with its last output if it exits. */
     void await(String name, Poll.Condition ready) throws IOException, InterruptedException {
         Poll.until(
-                name + "; see: ./trireme logs " + name,
+                name + "; see: " + CommandHint.of("logs " + name),
                 () -> {
                     if (processes.find(name).isEmpty()) {
                         throw failure(name);
@@ -125,7 +126,8 @@ final class ProcessStarter {
                 name
                         + " did not start: "
                         + processes.exitReason(name)
-                        + "\nThe other processes are running; stop them with: ./trireme down");
+                        + "\nThe other processes are running; stop them with: "
+                        + CommandHint.of("down"));
     }
 
     /** The caller's proxies, temporary directory and the like are not valid inside the cluster. */

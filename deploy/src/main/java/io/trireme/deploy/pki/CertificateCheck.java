@@ -1,5 +1,6 @@
 package io.trireme.deploy.pki;
 
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 
 import java.io.IOException;
@@ -34,7 +35,8 @@ public final class CertificateCheck {
                             + certificate
                             + " expired at "
                             + end
-                            + "; issue a new one with: ./trireme pki");
+                            + "; issue a new one with: "
+                            + CommandHint.of("pki"));
         }
         if (shown.getIssuerX500Principal().equals(authority.getSubjectX500Principal())
                 && !isSignedBy(shown, authority)) {

@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.cluster.ClusterLayout.Member;
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 
@@ -34,7 +35,8 @@ interface ServerDiscovery {
             for (Member member : cluster.layout().servers()) {
                 Optional<Long> pid =
                         cluster.processes().find(member.name()).map(ProcessHandle::pid);
-                String down = pid.isEmpty() ? "no process; start it with: ./trireme up" : "";
+                String down =
+                        pid.isEmpty() ? "no process; start it with: " + CommandHint.of("up") : "";
                 servers.add(new Server(member.name(), member.api(), pid, down));
             }
             return servers;

@@ -1,5 +1,6 @@
 package io.trireme.deploy.status;
 
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 
 import java.time.Instant;
@@ -66,7 +67,11 @@ public final class StatusTable {
         }
         boolean running = nodes.stream().allMatch(LocalNodeStatus::running);
         return table(rows)
-                + (running ? "" : "\nStart the stopped processes with: sudo ./trireme up\n");
+                + (running
+                        ? ""
+                        : "\nStart the stopped processes with: sudo "
+                                + CommandHint.of("up")
+                                + "\n");
     }
 
     private static String holder(LeaseStatus lease, Instant now) {
