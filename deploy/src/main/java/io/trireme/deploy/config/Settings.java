@@ -78,7 +78,8 @@ public final class Settings {
         try {
             root = new Yaml(new SafeConstructor(options)).load(YamlTabs.toSpaces(text));
         } catch (YAMLException e) {
-            throw new ConfigException(file + " is not YAML: " + e.getMessage());
+            throw new ConfigException(
+                    file + " is not YAML: " + noBreakSpaceHint(text) + e.getMessage());
         }
         var values = new LinkedHashMap<String, Object>();
         if (root == null) {
@@ -89,6 +90,17 @@ public final class Settings {
         }
         map.forEach((key, value) -> values.put(String.valueOf(key), value));
         return values;
+    }
+
+    /** A no-break space is invisible, and the parser reports a later line for it. */
+    private static String noBreakSpaceHint(String text) {
+        List<String> lines = text.lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            if (lines.get(i).split("#", 2)[0].contains("\u00a0")) {
+                return "line " + (i + 1) + " has a no-break space, which is not a space in YAML\n";
+            }
+        }
+        return "";
     }
 
     /** All keys with a single value or a list, as {@code --key=value} takes them. */
@@ -116,11 +128,13 @@ public final class Settings {
                 .orElseThrow(
                         () ->
                                 new ConfigException(
-                                        source
-                                                + ": "
-                                                + key
-                                                + " is missing; the configured keys are "
-                                                + String.join(", ", values.keySet())));
+                                        source + ": " + key + " is missing; " + configuredKeys()));
+    }
+
+    private String configuredKeys() {
+        return values.isEmpty()
+                ? "no keys are configured"
+                : "the configured keys are " + String.join(", ", values.keySet());
     }
 
     public Optional<String> findText(String key) {
