@@ -134,8 +134,10 @@ class QuotaIT {
             }
             var etcdctl = Etcdctl.of(other, other.urls());
             Revision before = leader.currentRevision();
+            // etcdctl's default of 5 s would make this a test of the machine's speed.
             assertEquals(
-                    List.of(Integer.toString(puts)), etcdctl.lines("del", "--prefix", "/fill/"));
+                    List.of(Integer.toString(puts)),
+                    etcdctl.lines("del", "--prefix", "/fill/", "--command-timeout=30s"));
             assertEquals(before.next(), leader.currentRevision());
             eventually(() -> etcdctl.lines("alarm", "list").isEmpty());
             assertEquals(List.of("OK"), etcdctl.lines("put", "/small", "2"));

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.Consistency;
 import io.trireme.store.HashOutcome;
 import io.trireme.store.KeyRange;
@@ -28,9 +31,12 @@ import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.transport.Calls;
+import io.trireme.store.ratis.transport.MemberVersion;
 import io.trireme.store.ratis.transport.PeerClient;
 import io.trireme.store.ratis.transport.PeerProtocol;
+import io.trireme.store.ratis.transport.PeerServer;
 import io.trireme.store.ratis.transport.PeerTls;
+import io.trireme.store.ratis.transport.Routes;
 
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupInfoRequest;
@@ -240,12 +246,25 @@ class MembersIT {
         }
         long term = leader().status().term();
 
-        try (var peers = new PeerClient(PeerTls.read(group.config(leader).tls()), 1 << 20)) {
-            var adding = beginToAdd(peers, leader, group.newcomer());
+        String stalled = group.newcomer();
+        try (var _ = reportOnlyVersion(stalled);
+                var peers = new PeerClient(PeerTls.read(group.config(leader).tls()), 1 << 20)) {
+            var adding = beginToAdd(peers, leader, stalled);
             put(leader(), 50, 150);
             assertFalse(adding.isDone(), adding::toString);
         }
         assertEquals(term, leader().status().term());
+    }
+
+    /** A server that passes the leader's version check and never takes its copy. */
+    private PeerServer reportOnlyVersion(String id) throws IOException {
+        var config = group.config(id);
+        var version = new MemberVersion(ClusterVersion.OLDEST, ClusterVersion.CURRENT, true, false);
+        return PeerServer.open(
+                config.peers().get(id),
+                PeerTls.read(config.tls()),
+                1 << 20,
+                () -> new Routes(() -> {}).add(Calls.VERSION, _ -> completedFuture(version)));
     }
 
     /** Past the look at who waits there, so that it may be one who never gets its copy. */
