@@ -281,10 +281,11 @@ final class ForwardingIT {
                 });
         passing.forward();
         var socket = passing.wire.socket();
-        for (int i = 0; i < 2; i++) {
+        // Many requests, since a response races with the decoding of its request's end.
+        for (int i = 0; i < 500; i++) {
             write(socket, Wire.head("GET / HTTP/1.1"));
-            assertTrue(
-                    ForwardingServer.readHead(socket.getInputStream()).startsWith("HTTP/1.1 200 "));
+            String head = ForwardingServer.readHead(socket.getInputStream());
+            assertTrue(head.startsWith("HTTP/1.1 200 "), "response " + i + ": " + head);
             assertEquals("ok", new String(socket.getInputStream().readNBytes(2), UTF_8));
         }
         socket.close();

@@ -151,7 +151,10 @@ final class RequestAssembly {
 
     /** Whether the client has sent all of the request; for any thread once that is finished. */
     boolean isSent() {
-        return arrival.map(still -> still.body().isWhole()).orElse(body == Body.WITHIN_LIMITS);
+        // A request without a body may be answered before the event loop has passed on its end.
+        boolean bodiless = declaredBytes() == 0 && !HttpUtil.isTransferEncodingChunked(head);
+        return arrival.map(still -> bodiless || still.body().isWhole())
+                .orElse(body == Body.WITHIN_LIMITS);
     }
 
     /**
