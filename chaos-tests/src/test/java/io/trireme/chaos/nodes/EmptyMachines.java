@@ -1,18 +1,12 @@
 package io.trireme.chaos.nodes;
 
 import io.trireme.chaos.cluster.Result;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.cluster.NodeRuntime;
-import io.trireme.deploy.localnodes.ContainerdCluster;
-import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.chaos.machines.FileTree;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
-import java.util.random.RandomGenerator;
 
 /**
  * Three machines that run containerd and have Trireme's package, but no JDK and no checkout. Each
@@ -28,30 +22,11 @@ final class EmptyMachines implements AutoCloseable {
             "while read -r d; do echo $$ >\"$d/$1/system/cgroup.procs\"; done <\"$0\"; shift; exec \"$@\"";
 
     private final Path root;
-    private final LocalCluster layout;
-    private final ContainerdCluster machines;
+    private final Path machines;
 
-    private EmptyMachines(Path root) throws IOException {
+    private EmptyMachines(Path root) {
         this.root = root;
-        Path folder = root.resolve("machines");
-        // The machines can see the launcher's directory.
-        var place =
-                new LocalCluster.Place(
-                        folder,
-                        Optional.empty(),
-                        folder.resolve("kubeconfig"),
-                        home().resolve("trireme"));
-        var shape =
-                new LocalCluster.Shape(
-                        Optional.of(1),
-                        Optional.of(NAMES.size()),
-                        Optional.of(0),
-                        Optional.of(NodeRuntime.containerd),
-                        Optional.empty());
-        this.layout =
-                LocalCluster.openOrCreate(
-                        place, shape, InstantSource.system(), RandomGenerator.getDefault());
-        this.machines = new ContainerdCluster(layout, (_, _) -> {});
+        this.machines = root.resolve("machines");
     }
 
     static EmptyMachines boot() throws IOException, InterruptedException {
@@ -59,7 +34,7 @@ final class EmptyMachines implements AutoCloseable {
         boolean booted = false;
         try {
             machines.unpack();
-            machines.machines.startMachinesOnly();
+            machines.start();
             for (String name : NAMES) {
                 machines.hide(name, Path.of(System.getProperty("java.home")));
                 machines.hide(name, CHECKOUT);
@@ -91,6 +66,22 @@ final class EmptyMachines implements AutoCloseable {
         }
     }
 
+    /** The machines can see the directory of the launcher that starts them. */
+    private void start() throws IOException, InterruptedException {
+        Programs.HOST.output(
+                launcher(),
+                "up",
+                "--machines-only",
+                "--runtime=containerd",
+                "--nodes=" + NAMES.size(),
+                "--port=0",
+                "--dir=" + machines);
+    }
+
+    private String launcher() {
+        return home().resolve("bin/trireme").toString();
+    }
+
     private Path home() {
         return root.resolve("trireme");
     }
@@ -108,16 +99,20 @@ final class EmptyMachines implements AutoCloseable {
      * Runs programs on a machine, with {@code trireme} on the PATH and kubectl as administrator.
      */
     Programs on(String machine) throws IOException {
+        String pid =
+                Files.readString(machines.resolve("run/" + machine + ".pid"))
+                        .strip()
+                        .split(" ", 2)[0];
         return new Programs(
                 List.of(
                         "sh",
                         "-c",
                         ENTER_CGROUP,
-                        layout.folder() + "/run/cgroups",
+                        machines + "/run/cgroups",
                         machine,
                         "nsenter",
                         "--all",
-                        "--target=" + layout.processes().find(machine).orElseThrow().pid(),
+                        "--target=" + pid,
                         "env",
                         "-i",
                         "HOME=/tmp",
@@ -137,11 +132,13 @@ final class EmptyMachines implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try {
-            machines.stop(_ -> {});
+            if (Files.exists(machines)) {
+                Programs.HOST.output(launcher(), "down", "--delete", "--dir=" + machines);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while stopping the machines", e);
         }
-        PrivateFolder.delete(root);
+        FileTree.delete(root);
     }
 }

@@ -114,6 +114,10 @@ public final class UpCommand implements Callable<Integer> {
             description = "remove a configuration key from all servers")
     private List<String> unset = List.of();
 
+    /** For trying out {@code init} and {@code join}: real nodes that run only containerd. */
+    @Option(names = "--machines-only", hidden = true)
+    private boolean machinesOnly;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         return report.of(this::run);
@@ -136,6 +140,11 @@ public final class UpCommand implements Callable<Integer> {
                 throw new ConfigException("--join cannot be combined with --set or --unset");
             }
             join(joining.get(), out);
+        } else if (machinesOnly) {
+            if (!runtime.equals(Optional.of(NodeRuntime.containerd))) {
+                throw new ConfigException("--machines-only needs --runtime containerd");
+            }
+            start(InstantSource.system(), out);
         } else {
             up(out);
         }
@@ -213,6 +222,10 @@ public final class UpCommand implements Callable<Integer> {
                             RandomGenerator.getDefault());
             line(out, "cluster", cluster.folder().toString());
             changeSettings(cluster, out);
+            if (machinesOnly) {
+                containerd(cluster, out).startMachinesOnly();
+                return cluster;
+            }
             if (cluster.layout().hasRealNodes()) {
                 containerd(cluster, out).startAllButAgents();
                 return cluster;
