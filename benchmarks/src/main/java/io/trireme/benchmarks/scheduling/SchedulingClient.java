@@ -15,7 +15,6 @@ import io.trireme.client.ApiClientException;
 import io.trireme.client.DeleteOptions;
 import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
-import io.trireme.client.ObjectWatch;
 import io.trireme.client.PatchType;
 import io.trireme.client.WatchOptions;
 import io.trireme.client.WatchedEvent;
@@ -135,11 +134,9 @@ final class SchedulingClient implements AutoCloseable {
         var resource = client(0).resource(Pod.class);
         String version =
                 resource.list(NAMESPACE, ListOptions.ALL.withPage(1, "")).resourceVersion();
-        var options = new WatchOptions("", "spec.nodeName!=", version, false, LIMIT);
         Round round;
-        try (var watcher = Executors.newVirtualThreadPerTaskExecutor();
-                var watch = resource.watch(NAMESPACE, options)) {
-            var bindings = watcher.submit(() -> awaitBindings(watch, pods));
+        try (var watcher = Executors.newVirtualThreadPerTaskExecutor()) {
+            var bindings = watcher.submit(() -> awaitBindings(version, pods));
             Duration cpu = controlPlane.cpuTime();
             long start = System.nanoTime();
             inParallel(
@@ -168,28 +165,36 @@ final class SchedulingClient implements AutoCloseable {
         return round;
     }
 
-    /** Returns the numbers of the nodes of each group's pods. */
-    private static Map<String, List<Integer>> awaitBindings(ObjectWatch<Pod> watch, int pods)
-            throws InterruptedException {
+    /**
+     * Returns the numbers of the nodes of each group's pods. kube-apiserver ends a watch that falls
+     * behind, so it is resumed.
+     */
+    private Map<String, List<Integer>> awaitBindings(String since, int pods)
+            throws IOException, InterruptedException {
         var groups = new HashMap<String, List<Integer>>();
+        long deadline = System.nanoTime() + LIMIT.toNanos();
+        String version = since;
         int bound = 0;
         while (bound < pods) {
-            var event = watch.next();
-            if (event.isEmpty()) {
+            if (System.nanoTime() - deadline > 0) {
                 throw new IllegalStateException(
-                        "the watch ended after " + bound + " of " + pods + " bindings");
+                        "only " + bound + " of " + pods + " pods were bound");
             }
-            if (event.get().kind() == WatchedEvent.Kind.ADDED) {
-                Pod pod = event.get().object();
-                groups.computeIfAbsent(
-                                pod.getMetadata().getLabels().get(PodWorkload.GROUP),
-                                _ -> new ArrayList<>())
-                        .add(
-                                Integer.valueOf(
-                                        pod.getSpec()
-                                                .getNodeName()
-                                                .substring(NODE_PREFIX.length())));
-                bound++;
+            var options = new WatchOptions("", "spec.nodeName!=", version, false, LIMIT);
+            try (var watch = client(0).resource(Pod.class).watch(NAMESPACE, options)) {
+                for (var event = watch.next(); event.isPresent(); event = watch.next()) {
+                    Pod pod = event.get().object();
+                    version = pod.getMetadata().getResourceVersion();
+                    if (event.get().kind() == WatchedEvent.Kind.ADDED) {
+                        String group = pod.getMetadata().getLabels().get(PodWorkload.GROUP);
+                        String node = pod.getSpec().getNodeName().substring(NODE_PREFIX.length());
+                        groups.computeIfAbsent(group, _ -> new ArrayList<>())
+                                .add(Integer.valueOf(node));
+                        if (++bound == pods) {
+                            break;
+                        }
+                    }
+                }
             }
         }
         return groups;
