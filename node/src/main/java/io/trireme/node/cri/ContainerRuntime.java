@@ -50,6 +50,12 @@ public interface ContainerRuntime {
     void updateResources(String id, Cri.LinuxContainerResources resources)
             throws InterruptedException;
 
+    /** The usage of all containers. A container that is not running has no CPU and memory. */
+    List<Cri.ContainerStats> containerStats() throws InterruptedException;
+
+    /** The file systems that hold images, with the space that images use on each. */
+    List<Cri.FilesystemUsage> imageFileSystems() throws InterruptedException;
+
     void reopenLog(String containerId) throws InterruptedException;
 
     /** Runs a command to its end. A timeout is {@link CriException.Kind#DEADLINE_EXCEEDED}. */

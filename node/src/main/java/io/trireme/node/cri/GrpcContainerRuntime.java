@@ -165,6 +165,16 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
     }
 
     @Override
+    public List<Cri.ContainerStats> containerStats() throws InterruptedException {
+        return call(() -> reading().listContainerStats(EMPTY)).getStatsList();
+    }
+
+    @Override
+    public List<Cri.FilesystemUsage> imageFileSystems() throws InterruptedException {
+        return call(() -> imageService(READ_TIMEOUT).imageFsInfo(EMPTY)).getImageFilesystemsList();
+    }
+
+    @Override
     public void reopenLog(String containerId) throws InterruptedException {
         var _ = call(() -> writing().reopenContainerLog(id(containerId)));
     }
