@@ -1,0 +1,65 @@
+package io.trireme.apiserver;
+
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The annotations of one request's audit event. Authorization and admission code calls {@link #add}
+ * on the request's thread. Code that starts other threads passes them {@link #current()}.
+ */
+public final class AuditAnnotations {
+    /** Characters in all keys and values of one event. Annotations beyond it are left out. */
+    public static final int CHARS_MAX = 256 << 10;
+
+    /** The annotation that marks an event from which something was left out. */
+    public static final String TRUNCATED = "audit.k8s.io/truncated";
+
+    private static final ScopedValue<AuditAnnotations> CURRENT = ScopedValue.newInstance();
+    private static final AuditAnnotations DISCARDED = new AuditAnnotations();
+
+    private final SortedMap<String, String> values = new TreeMap<>();
+    private int chars;
+
+    /** Annotates the current request's event. Does nothing if the request is not audited. */
+    public static void add(String key, String value) {
+        current().put(key, value);
+    }
+
+    /** Whether the current request is audited. Ask before computing an expensive value. */
+    public static boolean enabled() {
+        return CURRENT.isBound();
+    }
+
+    /** The current request's annotations, or an instance that discards them. */
+    public static AuditAnnotations current() {
+        return CURRENT.orElse(DISCARDED);
+    }
+
+    /** Runs an action with these as the current annotations. */
+    public <T, X extends Throwable> T collect(ScopedValue.CallableOp<T, X> action) throws X {
+        return ScopedValue.where(CURRENT, this).call(action);
+    }
+
+    /** Adds an annotation from any thread. As in Kubernetes, a key keeps its first value. */
+    public void put(String key, String value) {
+        if (this == DISCARDED) {
+            return;
+        }
+        synchronized (values) {
+            int size = key.length() + value.length();
+            if (size > CHARS_MAX - chars) {
+                values.put(TRUNCATED, "true");
+            } else if (values.putIfAbsent(key, value) == null) {
+                chars += size;
+            }
+        }
+    }
+
+    /** A copy of the annotations added so far. */
+    public SortedMap<String, String> snapshot() {
+        synchronized (values) {
+            return Collections.unmodifiableSortedMap(new TreeMap<>(values));
+        }
+    }
+}
