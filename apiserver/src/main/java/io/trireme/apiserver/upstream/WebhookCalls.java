@@ -133,7 +133,7 @@ public final class WebhookCalls {
     }
 
     /** What client-go makes of an answer that is an error. */
-    private static String refusal(int code, byte[] body) {
+    static String refusal(int code, byte[] body) {
         try {
             var status = Json.parse(body);
             String message = status.path("message").asString("");
