@@ -130,4 +130,14 @@ public final class AcceptHeader {
                                 + " application/yaml, application/vnd.kubernetes.protobuf",
                         Optional.empty()));
     }
+
+    /**
+     * Rejects with 406 a client that accepts only a Table, for responses that have no such form.
+     */
+    public void requireMoreThanTables() {
+        if (!ranges.isEmpty()
+                && ranges.stream().allMatch(range -> range.parameter("as").equals("Table"))) {
+            throw notAcceptable();
+        }
+    }
 }

@@ -75,7 +75,8 @@ public final class V2Fragment {
         var components = new Components(catalog, descriptions, _ -> false);
         var paths = Paths.ofResource(custom, components, catalog);
         return new V2Fragment(
-                versionTwo(paths), VersionTwo.definitions(components.customSchemas()));
+                versionTwo(paths),
+                VersionTwo.definitions(CustomSchemasV2.loosen(components.customSchemas())));
     }
 
     /** The discovery path of a version of a custom group. */

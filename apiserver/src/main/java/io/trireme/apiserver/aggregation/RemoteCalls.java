@@ -17,6 +17,7 @@ import io.trireme.apiserver.upstream.Upstream;
 import io.trireme.apiserver.upstream.UpstreamReply;
 import io.trireme.apiserver.upstream.UpstreamTls;
 import io.trireme.apiserver.upstream.UrlPath;
+import io.trireme.serving.TextReply;
 
 import java.time.Duration;
 import java.util.Base64;
@@ -74,7 +75,14 @@ public final class RemoteCalls {
                         UrlPath.escape(request.path()) + (query.isEmpty() ? "" : "?" + query),
                         IdentityHeaders.of(user));
         boolean endless = info.verb().equals("watch");
-        return upstream.forward(request, endless ? forwarding.asEndless() : forwarding);
+        var reply = upstream.send(request, endless ? forwarding.asEndless() : forwarding);
+        if (reply.status() / 100 == 3 && !reply.headers().first("Location").orElse("").isEmpty()) {
+            // A client would follow the redirect with its credentials (CVE-2022-3172).
+            reply.close();
+            return TextReply.of(
+                    502, "the backend attempted to redirect this request, which is not permitted");
+        }
+        return upstream.reply(request, reply);
     }
 
     /**

@@ -150,7 +150,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
                 AdmissionChain.standard(
                         reader, live, namespaces, clock, authorizer, reviewers.all());
         replies = new Replies(clock, replyMemory);
-        var listing = new Listing(store, feed);
+        var listing = new Listing(store, feed, nanoTime);
         catalog = new PresentCatalog(served, listing);
         lookup = new ResourceLookup(served, storage, listing);
         var guard = new WriteGuard(authorizer, listing, served);

@@ -3,6 +3,7 @@ package io.trireme.apiserver.registry;
 import io.trireme.api.GroupVersionKind;
 import io.trireme.api.schema.SchemaCatalog;
 import io.trireme.api.status.StatusObject;
+import io.trireme.apiserver.AcceptHeader;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.BodyFormats;
@@ -77,6 +78,9 @@ final class SubresourceVerbs {
         }
         if (!subresource.verbs().contains(info.verb())) {
             throw Failures.methodNotAllowed();
+        }
+        if (info.verb().equals("create")) {
+            AcceptHeader.of(request.headers()).requireMoreThanTables();
         }
         var form = ReplyForm.of(request, resource, false);
         return switch (info.subresource()) {

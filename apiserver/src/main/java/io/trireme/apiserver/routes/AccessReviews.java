@@ -5,6 +5,7 @@ import io.trireme.api.schema.SchemaCatalog;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.status.FieldError;
+import io.trireme.apiserver.AcceptHeader;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
@@ -97,6 +98,7 @@ public final class AccessReviews implements ApiHandler {
         if (!info.verb().equals("create")) {
             throw new ApiStatusException(ApiStatus.methodNotAllowed());
         }
+        AcceptHeader.of(request.headers()).requireMoreThanTables();
         var kind = info.groupVersion().kind(kindOf(info.resource()));
         var schema = SchemaCatalog.builtIn().findKind(kind).orElseThrow();
         var format = BodyFormats.of(request.headers());

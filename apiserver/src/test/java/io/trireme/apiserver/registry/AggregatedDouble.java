@@ -86,6 +86,12 @@ final class AggregatedDouble implements AutoCloseable {
             headers.putAll(exchange.getRequestHeaders());
             String peer = ((HttpsExchange) exchange).getSSLSession().getPeerPrincipal().getName();
             asked.add(new Asked(exchange.getRequestMethod(), target, headers, body, peer));
+            if (target.endsWith("/moved")) {
+                exchange.getResponseHeaders()
+                        .add("Location", "https://127.0.0.1:" + port() + "/things");
+                send(exchange, 302, "{}");
+                return;
+            }
             boolean discovery = target.equals("/apis/ext.example.com/v1");
             send(exchange, discovery ? discoveryStatus : 200, document(target));
         }

@@ -1,5 +1,6 @@
 package io.trireme.apiserver.registry;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -302,5 +303,19 @@ final class AggregationTest {
         registry.call("DELETE", API_SERVICES + "/" + NAME, "");
         await(() -> registry.get("/apis/ext.example.com").status() == 404);
         await(() -> registry.get(THINGS).status() == 404);
+    }
+
+    @Test
+    void redirectOfTheBackendIsABadGateway() throws Exception {
+        register();
+        awaitReason("Passed");
+
+        var answer = registry.get("/apis/ext.example.com/v1/things/moved");
+
+        assertEquals(502, answer.status());
+        assertEquals(
+                "the backend attempted to redirect this request, which is not permitted",
+                answer.body());
+        assertEquals(Optional.empty(), answer.headers().first("Location"));
     }
 }

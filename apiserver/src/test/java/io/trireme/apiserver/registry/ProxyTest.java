@@ -3,6 +3,8 @@ package io.trireme.apiserver.registry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.registry.connect.KubeletConfig;
 import io.trireme.apiserver.upstream.AllowedDestinations;
@@ -16,11 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.zip.GZIPOutputStream;
 
 /** The proxies to pods and Services. The pod listens on loopback; nothing else may be called. */
 final class ProxyTest {
@@ -59,6 +63,10 @@ final class ProxyTest {
     private void echo(FakeUpstream.Peer peer) throws IOException {
         var head = peer.readHead();
         heads.add(head);
+        if (head.getFirst().startsWith("GET /page")) {
+            sendPage(peer, head.getFirst().contains("gzip"));
+            return;
+        }
         int length = Integer.parseInt(FakeUpstream.Peer.header(head, "Content-Length").orElse("0"));
         byte[] body = peer.in().readNBytes(length);
         peer.writeHead(
@@ -67,6 +75,19 @@ final class ProxyTest {
                 "Access-Control-Allow-Origin: *",
                 "Content-Length: " + length);
         peer.out().write(body);
+    }
+
+    private static void sendPage(FakeUpstream.Peer peer, boolean gzip) throws IOException {
+        var page = new ByteArrayOutputStream();
+        try (var out = gzip ? new GZIPOutputStream(page) : page) {
+            out.write("<a href=\"/next\">wär</a>".getBytes(UTF_8));
+        }
+        peer.writeHead(
+                "HTTP/1.1 200 OK",
+                "Content-Type: text/html; charset=utf-8",
+                gzip ? "Content-Encoding: gzip" : "X-Other: 1",
+                "Content-Length: " + page.size());
+        page.writeTo(peer.out());
     }
 
     private void create(String target, String body) throws InterruptedException {
@@ -151,5 +172,18 @@ final class ProxyTest {
         var answer = registry.get(NAMESPACE + "/services/s:" + "9".repeat(20) + "/proxy/");
         assertEquals(503, answer.status(), answer::body);
         assertTrue(answer.text("/message").startsWith("no endpoints available"), answer::body);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/page", "/page?gzip"})
+    void linksOfAPageStayBehindTheProxy(String page) throws Exception {
+        createPod(POD.getHostAddress());
+        String proxy = NAMESPACE + "/pods/http:p:" + pod.port() + "/proxy";
+
+        var answer = registry.get(proxy + page);
+
+        assertEquals("<a href=\"" + proxy + "/next\">wär</a>", answer.body());
+        assertEquals(Optional.empty(), answer.headers().first("Content-Length"));
+        assertEquals(Optional.empty(), answer.headers().first("Content-Encoding"));
     }
 }

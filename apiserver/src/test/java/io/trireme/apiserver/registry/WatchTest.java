@@ -248,6 +248,12 @@ final class WatchTest {
             create(registry, "d");
             registry.store().compact(registry.store().currentRevision());
             assertEquals("b", registry.get(next).text("/items/0/metadata/name"));
+            registry.pass(Duration.ofSeconds(15));
+            var late = registry.get(next);
+            assertEquals(410, late.status(), late.body());
+            var resumed = registry.get(MAPS + "?limit=1&continue=" + late.text(CONTINUE));
+            assertEquals("b", resumed.text("/items/0/metadata/name"));
+            assertEquals("2", resumed.text("/metadata/remainingItemCount"));
             // A server that starts now has the past neither in its store nor in its memory.
             try (var later = TestRegistry.over(registry.store())) {
                 var expired = later.get(next);

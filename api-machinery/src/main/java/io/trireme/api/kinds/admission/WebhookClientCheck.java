@@ -74,7 +74,7 @@ public final class WebhookClientCheck {
                     "port is not valid: must be between 1 and 65535, inclusive");
         }
         String path = Fields.text(service, "path");
-        if (Fields.has(service, "path") && !path.equals("/")) {
+        if (!path.isEmpty() && !path.equals("/")) {
             path(path, field + ".path", problems);
         }
     }

@@ -106,6 +106,11 @@ public record AdmissionRequest(
         return operation == Operation.CREATE && about(group, plural);
     }
 
+    /** Whether this updates an object of a resource itself, and no subresource. */
+    public boolean updates(String group, String plural) {
+        return operation == Operation.UPDATE && subresource().isEmpty() && about(group, plural);
+    }
+
     public boolean about(String group, String plural) {
         return resource().group().equals(group) && resource().resource().equals(plural);
     }

@@ -14,7 +14,7 @@ public final class DefaultTolerations implements Admission {
 
     @Override
     public void admit(AdmissionRequest request) {
-        if (!request.creates("", "pods")
+        if (!(request.creates("", "pods") || request.updates("", "pods"))
                 || !(request.object().orElseThrow().get("spec") instanceof ObjectNode spec)) {
             return;
         }

@@ -1,6 +1,7 @@
 package io.trireme.apiserver.registry.admission;
 
 import io.trireme.api.GroupResource;
+import io.trireme.api.kinds.Fields;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ObjectMeta;
@@ -39,6 +40,9 @@ public final class PodPriority implements Admission {
                 requireNoSystemClass(request, request.before().orElseThrow());
             }
             return;
+        }
+        if (request.updates("", "pods")) {
+            keepPriority(request.object().orElseThrow(), request.before().orElseThrow());
         }
         if (!request.creates("", "pods")
                 || !(request.object().orElseThrow().get("spec") instanceof ObjectNode spec)) {
@@ -86,6 +90,15 @@ public final class PodPriority implements Admission {
                     List.of());
         }
         spec.put("preemptionPolicy", preemption);
+    }
+
+    /** A client that replaces a pod from its own manifest does not send these fields. */
+    private static void keepPriority(ObjectNode pod, ObjectNode before) {
+        for (String field : List.of("priority", "preemptionPolicy")) {
+            if (!Fields.has(pod, "spec", field) && Fields.has(before, "spec", field)) {
+                Fields.child(pod, "spec").set(field, Fields.at(before, "spec", field));
+            }
+        }
     }
 
     private static void requireNoSystemClass(AdmissionRequest request, ObjectNode deleted) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * The proxies to nodes, pods and services. A node's own kubelet is spoken to as this server; all
@@ -75,8 +76,13 @@ final class Proxies {
                         .withHeader("X-Forwarded-Uri", path.forwardedUri());
         try {
             var reply = upstream.send(request, to);
-            return upstream.reply(
-                    request, reply, headers(reply.forwardedHeaders(), path, destination, request));
+            var own =
+                    List.of(destination.hostAndPort(), request.headers().first("Host").orElse(""));
+            UnaryOperator<String> rewriter = url -> path.rewritten(url, own);
+            var headers = headers(reply.forwardedHeaders(), rewriter);
+            return !request.method().equals("HEAD") && ProxiedPage.isRewritable(reply)
+                    ? new ProxiedPage(reply, rewriter).reply(headers)
+                    : upstream.reply(request, reply, headers);
         } catch (UpstreamException e) {
             throw upgrade
                     ? Failures.plain("error dialing backend: " + e.getMessage())
@@ -97,15 +103,13 @@ final class Proxies {
                 new byte[0]);
     }
 
-    private static HttpHeaders headers(
-            HttpHeaders sent, ProxyPath path, Destination destination, ApiRequest request) {
-        var own = List.of(destination.hostAndPort(), request.headers().first("Host").orElse(""));
+    private static HttpHeaders headers(HttpHeaders sent, UnaryOperator<String> rewriter) {
         var headers = HttpHeaders.builder();
         sent.forEach(
                 (name, value) -> {
                     String lower = name.toLowerCase(Locale.ROOT);
                     if (lower.equals("location")) {
-                        headers.add(name, path.rewritten(value, own));
+                        headers.add(name, rewriter.apply(value));
                     } else if (!lower.startsWith(CROSS_ORIGIN)) {
                         headers.add(name, value);
                     }

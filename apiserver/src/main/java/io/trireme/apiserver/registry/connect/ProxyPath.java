@@ -5,6 +5,7 @@ import io.trireme.apiserver.upstream.UrlPath;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The two halves of a proxied path.
@@ -15,6 +16,7 @@ import java.util.List;
  */
 record ProxyPath(String prefix, String path) {
     private static final int PARTS_BEFORE = 3;
+    private static final Pattern AUTHORITY = Pattern.compile("(?i)(?:https?:)?//([^/?#]++)");
 
     static ProxyPath of(RequestInfo info) {
         boolean slashAtEnd = info.path().endsWith("/");
@@ -49,24 +51,20 @@ record ProxyPath(String prefix, String path) {
     }
 
     /**
-     * Where a redirection of the other server leads for the client.
+     * The URL under which the client reaches a redirect or link of the backend.
      *
-     * @param location as the other server said it
-     * @param authorities how the other server and this one are named in URLs
+     * @param authorities the names of the backend and of this server in URLs
      */
     String rewritten(String location, List<String> authorities) {
         String rest = location;
-        int scheme = location.indexOf("://");
-        if (scheme > 0) {
-            int slash = location.indexOf('/', scheme + 3);
-            String authority =
-                    location.substring(scheme + 3, slash < 0 ? location.length() : slash);
-            if (!authorities.contains(authority)) {
+        var absolute = AUTHORITY.matcher(location);
+        if (absolute.lookingAt()) {
+            if (!authorities.contains(absolute.group(1))) {
                 return location;
             }
-            rest = slash < 0 ? "/" : location.substring(slash);
+            rest = location.substring(absolute.end());
+            rest = rest.startsWith("/") ? rest : "/" + rest;
         }
-        boolean relative = !rest.startsWith("/") || rest.startsWith("//");
-        return relative || rest.startsWith(prefix) ? rest : prefix + rest;
+        return !rest.startsWith("/") || rest.startsWith(prefix) ? rest : prefix + rest;
     }
 }

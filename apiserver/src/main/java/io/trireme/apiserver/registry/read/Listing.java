@@ -12,7 +12,6 @@ import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
 import io.trireme.store.RangeOutcome;
-import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -42,8 +42,10 @@ public final class Listing {
 
     private final Store store;
     private final CacheFeed feed;
+    private final CompactionGrace grace;
 
-    public Listing(Store store, CacheFeed feed) {
+    public Listing(Store store, CacheFeed feed, LongSupplier nanoTime) {
+        this.grace = new CompactionGrace(nanoTime);
         this.store = store;
         this.feed = feed;
     }
@@ -246,7 +248,7 @@ public final class Listing {
         while (true) {
             var request = StorePages.first(range).at(at);
             var read =
-                    read(
+                    store.range(
                             counted
                                     ? request.withLimit(
                                             (int)
@@ -255,10 +257,16 @@ public final class Listing {
                                                             options.limit() - found.size()))
                                     : request.uncounted());
 
-            if (read.isEmpty()) {
-                return fromMemory(resource, options, at, start, continued);
+            RangeOutcome.Found answer;
+            switch (read) {
+                case RangeOutcome.Found entries -> answer = entries;
+                case RangeOutcome.Compacted(var compacted) -> {
+                    return fromMemory(resource, options, at, compacted, start)
+                            .orElseThrow(() -> expired(start, continued));
+                }
+                case RangeOutcome.Future(var current) ->
+                        throw Failures.tooLargeVersion(at.value(), current.value());
             }
-            var answer = read.get();
             at = answer.revision();
             int index = 0;
             var matching =
@@ -325,34 +333,24 @@ public final class Listing {
         return entry.key().toUtf8().substring(prefixLength);
     }
 
-    /** Empty if the revision is compacted. */
-    private Optional<RangeOutcome.Found> read(RangeRequest request) {
-        return switch (store.range(request)) {
-            case RangeOutcome.Found found -> Optional.of(found);
-            case RangeOutcome.Compacted _ -> Optional.empty();
-            case RangeOutcome.Future(var current) ->
-                    throw Failures.tooLargeVersion(
-                            request.options().revision().value(), current.value());
-        };
+    /** A page at a compacted revision, if the cache can still rebuild it (KEP-4988). */
+    private Optional<Page> fromMemory(
+            Resource resource, ListOptions options, Revision at, Revision compacted, String start)
+            throws InterruptedException {
+        if (!grace.covers(at, compacted)) {
+            return Optional.empty();
+        }
+        awaitRevision(at.value());
+        return resource.cache()
+                .at(at)
+                .map(past -> past.of(options.selection().scope(resource)))
+                .map(part -> page(part, at, options, options.limit() > 0, start));
     }
 
-    /**
-     * A revision that the store has given up is served for as long as the cache knows what changed
-     * since (KEP-4988): a client that pages through a list need not begin anew.
-     */
-    private Page fromMemory(
-            Resource resource, ListOptions options, Revision at, String start, boolean continued)
-            throws InterruptedException {
-        awaitRevision(at.value());
-        var past = resource.cache().at(at);
-        if (past.isPresent()) {
-            var part = past.get().of(options.selection().scope(resource));
-            return page(part, at, options, options.limit() > 0, start);
-        }
-        if (continued) {
-            throw new ExpiredContinue(new ContinueToken(ContinueToken.NEWEST, start).encoded());
-        }
-        throw Failures.expired("The resourceVersion for the provided list is too old.");
+    private static RuntimeException expired(String start, boolean continued) {
+        return continued
+                ? new ExpiredContinue(new ContinueToken(ContinueToken.NEWEST, start).encoded())
+                : Failures.expired("The resourceVersion for the provided list is too old.");
     }
 
     /** A token whose revision is compacted; the answer offers one to go on without consistency. */

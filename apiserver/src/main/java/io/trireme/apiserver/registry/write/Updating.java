@@ -200,7 +200,9 @@ public final class Updating {
         var tracked = prepare(context, kind, changed, before);
         var request =
                 context.admission(Operation.UPDATE, Optional.of(tracked), Optional.of(before));
-        if (admission.admit(request)) {
+        // Built-in plugins restore parts of a pod's spec, which decides on the next generation.
+        if (admission.admit(request) || request.updates("", "pods")) {
+            guard.check(context, tracked, Optional.of(before));
             Preconditions.requireIdentity(context, tracked);
             keepSystemFields(tracked, before);
             putBack(context, kind, tracked, before);

@@ -62,6 +62,8 @@ final class ProxyPathTest {
         "https://elsewhere.example.com/login,https://elsewhere.example.com/login",
         "//elsewhere.example.com/login,//elsewhere.example.com/login",
         "next,next",
+        "/login?next=http://elsewhere/,/login?next=http://elsewhere/ behind",
+        "//10.0.0.1:80/login,/login behind",
         "/api/v1/namespaces/proxy/pods/p/proxy/login,/login behind"
     })
     void redirectionsOfTheOtherServerStayBehindTheProxy(String location, String expected) {
