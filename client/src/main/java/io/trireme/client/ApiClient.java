@@ -39,6 +39,11 @@ public final class ApiClient {
         return withHeader(Fence.HEADER, fence.headerValue());
     }
 
+    /** Returns a client that acts as another user, which needs the verb {@code impersonate}. */
+    public ApiClient impersonating(String user) {
+        return withHeader("impersonate-user", user);
+    }
+
     /** The fence that this client's writes carry. */
     public Optional<Fence> fence() {
         return Optional.ofNullable(headers.get(Fence.HEADER)).map(Fence::ofHeader);

@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 
@@ -25,12 +26,14 @@ import java.util.concurrent.Semaphore;
  * these are warm, whatever others wait for: an older API server may lack a kind.
  *
  * @param terminating where it makes nothing
+ * @param user the service account that it impersonates, if any
  * @param idle its one permit is held while workers run, so that those of two terms never do at once
  */
 record Controller(
         ControlLoop loop,
         RequiredInformers caches,
         TerminatingNamespaces terminating,
+        Optional<String> user,
         Semaphore idle) {
     private static final Logger log = LoggerFactory.getLogger(Controller.class);
 
@@ -41,7 +44,11 @@ record Controller(
     private static final Duration REPORT_MAX = Duration.ofMinutes(10);
 
     Controller(ControlLoop loop, RequiredInformers caches, TerminatingNamespaces terminating) {
-        this(loop, caches, terminating, new Semaphore(1));
+        this(loop, caches, terminating, Optional.empty(), new Semaphore(1));
+    }
+
+    Controller actingAs(Optional<String> account) {
+        return new Controller(loop, caches, terminating, account, idle);
     }
 
     /**
@@ -51,7 +58,8 @@ record Controller(
      */
     void work(ApiClient client, InstantSource clock, MetricRegistry metrics)
             throws InterruptedException {
-        ApiClient own = terminating.guard(client.countedAs(loop.name(), metrics));
+        ApiClient account = user.map(client::impersonating).orElse(client);
+        ApiClient own = terminating.guard(account.countedAs(loop.name(), metrics));
         awaitCaches();
         idle.acquire();
         try {

@@ -64,8 +64,8 @@ public final class ControllerManager implements AutoCloseable {
     /**
      * Starts the caches and takes part in the election.
      *
-     * @param client of the user {@code system:kube-controller-manager}; what it needs stands in the
-     *     module's README
+     * @param client of the user {@code system:kube-controller-manager}; it feeds the caches, holds
+     *     the Lease and impersonates each controller's service account
      * @param random must not repeat from one start of the process to the next
      */
     public static ControllerManager open(

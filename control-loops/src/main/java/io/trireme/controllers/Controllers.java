@@ -54,7 +54,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Every controller there is. */
+/** Every controller. Each also needs an entry in {@link ControllerAccounts}. */
 final class Controllers {
     /**
      * @param configured whether it has anything to do
@@ -75,7 +75,8 @@ final class Controllers {
                 MetricRegistry metrics) {
             var own = new RequiredInformers(informers);
             var parts = new ControllerParts(config, ClusterCaches.of(own), metadata, own, metrics);
-            return new Controller(maker.apply(parts), own, terminating);
+            return new Controller(maker.apply(parts), own, terminating)
+                    .actingAs(ControllerAccounts.findUser(name));
         }
     }
 

@@ -123,8 +123,10 @@ final class FakeCluster implements AutoCloseable {
     /** Mutating admission: each may change the body of a POST or PUT. */
     final List<BiConsumer<ApiCall, ObjectNode>> mutators = new CopyOnWriteArrayList<>();
 
+    private final RoleCheck roles = new RoleCheck();
+
     final ApiClient client =
-            new ApiClient(new DiscoveringTransport(server, unserved, stale, mutators));
+            new ApiClient(new DiscoveringTransport(server, unserved, stale, mutators, roles));
 
     private final SharedInformers informers =
             new SharedInformers(client, RandomGenerator.getDefault(), new MetricRegistry());
@@ -255,6 +257,7 @@ final class FakeCluster implements AutoCloseable {
         kubelet.close();
         informers.close();
         server.close();
+        roles.assertAllAllowed();
     }
 
     /** Adds the two discovery documents, which the fake server lacks. */
@@ -262,10 +265,12 @@ final class FakeCluster implements AutoCloseable {
             FakeApiServer server,
             Set<String> unserved,
             Set<String> stale,
-            List<BiConsumer<ApiCall, ObjectNode>> mutators)
+            List<BiConsumer<ApiCall, ObjectNode>> mutators,
+            RoleCheck roles)
             implements ApiTransport {
         @Override
         public ApiResponse call(ApiCall call) throws InterruptedException {
+            roles.record(call);
             return switch (call.pathAndQuery()) {
                 case "/api" -> answer(true);
                 case "/apis" -> answer(false);
@@ -286,6 +291,7 @@ final class FakeCluster implements AutoCloseable {
 
         @Override
         public ApiStream stream(ApiCall call) throws InterruptedException {
+            roles.record(call);
             return server.stream(call);
         }
 

@@ -167,7 +167,7 @@ public final class ControlPlane implements AutoCloseable {
                                         sources,
                                         clock,
                                         random)));
-        system.complete(client(api, User.CONTROLLER_MANAGER_NAME));
+        system.complete(client(api, "system:serviceaccount:kube-system:node-controller"));
         log.atInfo()
                 .addKeyValue("server", config.name())
                 .addKeyValue("api", config.apiBind())

@@ -173,6 +173,7 @@ public final class ApiServer implements AutoCloseable {
             ApiServerConfig config, Set<GroupResource> served, ApiServerParts parts) {
         return Stream.of(
                         BootstrapPolicy.plan(),
+                        BootstrapPolicy.accountsPlan(),
                         FlowControlPolicy.plan(),
                         LocalApiServices.plan(parts.catalog().definitions()),
                         facts(config),
@@ -199,7 +200,15 @@ public final class ApiServer implements AutoCloseable {
 
     private SortedMap<String, String> bootstrapChecks() {
         var checks = new TreeMap<String, String>();
-        bootstraps.forEach(one -> checks.putAll(one.readiness().checks()));
+        // Plans may share a check, which fails if one of them does.
+        for (var bootstrap : bootstraps) {
+            bootstrap
+                    .readiness()
+                    .checks()
+                    .forEach(
+                            (name, failure) ->
+                                    checks.merge(name, failure, (a, b) -> a.isEmpty() ? b : a));
+        }
         return checks;
     }
 

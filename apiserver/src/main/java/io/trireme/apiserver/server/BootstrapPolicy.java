@@ -21,6 +21,7 @@ import java.util.Optional;
  */
 final class BootstrapPolicy {
     private static final String GROUP = "rbac.authorization.k8s.io";
+    private static final String CHECK = "poststarthook/rbac/bootstrap-roles";
     private static final String AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
     private static final String AGGREGATE_TO = GROUP + "/aggregate-to-";
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -28,11 +29,27 @@ final class BootstrapPolicy {
     private BootstrapPolicy() {}
 
     static BootstrapPlan plan() {
+        return new BootstrapPlan("rbac-bootstrap", CHECK, all(), BootstrapPolicy::reconciled);
+    }
+
+    /** The service accounts in kube-system to which the controllers' roles are bound. */
+    static BootstrapPlan accountsPlan() {
+        var accounts =
+                all().stream()
+                        .filter(binding -> binding.name().contains(":controller:"))
+                        .flatMap(binding -> binding.object().path("subjects").valueStream())
+                        .map(subject -> subject.path("name").asString())
+                        .distinct()
+                        .map(BootstrapPolicy::account)
+                        .toList();
         return new BootstrapPlan(
-                "rbac-bootstrap",
-                "poststarthook/rbac/bootstrap-roles",
-                all(),
-                BootstrapPolicy::reconciled);
+                "controller-accounts", CHECK, accounts, (_, _) -> Optional.empty());
+    }
+
+    private static Wanted account(String name) {
+        var account = NODES.objectNode().put("kind", "ServiceAccount").put("apiVersion", "v1");
+        account.putObject("metadata").put("name", name).put("namespace", "kube-system");
+        return new Wanted(new GroupResource("", "serviceaccounts"), "kube-system", name, account);
     }
 
     /** All of them, roles before bindings. */

@@ -21,20 +21,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 final class BootstrapPolicyTest {
-    /** Ours: no Node authorizer, no account per controller, pages for operators, node agents. */
-    private static final Set<String> OWN =
-            Set.of(
-                    "clusterrolebindings  trireme:kubelet-client",
-                    "clusterrolebindings  trireme:nodes",
-                    "clusterrolebindings  trireme:node-agent",
-                    "clusterrolebindings  trireme:node-bootstrap",
-                    "clusterrolebindings  trireme:node-bootstrap-approval",
-                    "clusterrolebindings  trireme:node-rotation-approval",
-                    "clusterroles  trireme:node-agent",
-                    "clusterrolebindings  trireme:controllers",
-                    "clusterroles  trireme:controllers",
-                    "clusterroles  trireme:operator");
-
     /** Has a rule there that only the recorded distribution adds. */
     private static final String PATCHED =
             "clusterroles  system:controller:endpointslicemirroring-controller";
@@ -70,7 +56,7 @@ final class BootstrapPolicyTest {
             }
             ours.put(key(wanted.resource().resource(), object), object);
         }
-        ours.keySet().removeAll(OWN);
+        ours.keySet().removeIf(name -> name.contains(" trireme:"));
         assertEquals(recorded.keySet(), ours.keySet());
         var differing = new TreeSet<String>();
         recorded.forEach(
@@ -89,6 +75,18 @@ final class BootstrapPolicyTest {
                 + metadata.path("namespace").asString("")
                 + " "
                 + metadata.path("name").asString();
+    }
+
+    @Test
+    void everyControllerBindingHasItsServiceAccount() {
+        var names =
+                BootstrapPolicy.accountsPlan().wanted().stream()
+                        .map(BootstrapPlan.Wanted::name)
+                        .toList();
+        assertTrue(
+                names.containsAll(Set.of("generic-garbage-collector", "bootstrap-signer")),
+                names::toString);
+        assertEquals(Set.copyOf(names).size(), names.size());
     }
 
     @Test
