@@ -3,6 +3,7 @@ package io.trireme.apiserver;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The annotations of one request's audit event. Authorization and admission code calls {@link #add}
@@ -20,6 +21,7 @@ public final class AuditAnnotations {
 
     private final SortedMap<String, String> values = new TreeMap<>();
     private int chars;
+    private volatile boolean bodies;
 
     /** Annotates the current request's event. Does nothing if the request is not audited. */
     public static void add(String key, String value) {
@@ -53,6 +55,18 @@ public final class AuditAnnotations {
             } else if (values.putIfAbsent(key, value) == null) {
                 chars += size;
             }
+        }
+    }
+
+    /** Declares that the event's level is Request or higher. */
+    public void includeBodies() {
+        bodies = true;
+    }
+
+    /** Adds an annotation that shows an object's content, if the event logs request bodies. */
+    public void putWithBody(String key, Supplier<String> value) {
+        if (bodies) {
+            put(key, value.get());
         }
     }
 

@@ -5,14 +5,20 @@ import io.trireme.api.cel.PolicyExpressions.Compiled;
 import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** What a ValidatingAdmissionPolicy demands of writes (KEP-3488), compiled. Immutable. */
 public final class PolicyValidations {
+    private static final int ANNOTATION_CHARS_MAX = 10 << 10;
+
     private final Map<String, Compiled> variables;
     private final List<Validation> validations;
+    private final Map<String, Compiled> annotations;
 
     private record Validation(
             Compiled expression,
@@ -31,9 +37,13 @@ public final class PolicyValidations {
         }
     }
 
-    private PolicyValidations(Map<String, Compiled> variables, List<Validation> validations) {
+    private PolicyValidations(
+            Map<String, Compiled> variables,
+            List<Validation> validations,
+            Map<String, Compiled> annotations) {
         this.variables = variables;
         this.validations = validations;
+        this.annotations = annotations;
     }
 
     /**
@@ -48,7 +58,13 @@ public final class PolicyValidations {
         for (var validation : spec.path("validations")) {
             validations.add(Validation.of(validation, expressions));
         }
-        return new PolicyValidations(variables, List.copyOf(validations));
+        var annotations = new LinkedHashMap<String, Compiled>();
+        for (var annotation : spec.path("auditAnnotations")) {
+            annotations.put(
+                    text(annotation, "key"),
+                    expressions.compile(text(annotation, "valueExpression")));
+        }
+        return new PolicyValidations(variables, List.copyOf(validations), annotations);
     }
 
     private static String text(JsonNode object, String field) {
@@ -66,17 +82,57 @@ public final class PolicyValidations {
 
     /** In the order of the policy; empty if all is met. */
     public List<Finding> findings(AdmissionValues values) {
+        return List.copyOf(findingsByIndex(values).values());
+    }
+
+    /** The findings by the index of their validation. */
+    public SortedMap<Integer, Finding> findingsByIndex(AdmissionValues values) {
         var run = new PolicyRun(values, variables, CelRules.OBJECT_COST_MAX);
-        var findings = new ArrayList<Finding>();
-        for (var validation : validations) {
+        var findings = new TreeMap<Integer, Finding>();
+        for (int index = 0; index < validations.size(); index++) {
+            var validation = validations.get(index);
             Object value = run.evaluate(validation.expression());
             if (value instanceof Fault fault) {
-                findings.add(new Finding(fault.message(), "", true));
+                findings.put(index, new Finding(fault.message(), "", true));
             } else if (!Boolean.TRUE.equals(value)) {
-                findings.add(new Finding(message(run, validation), validation.reason(), false));
+                findings.put(
+                        index, new Finding(message(run, validation), validation.reason(), false));
             }
         }
         return findings;
+    }
+
+    /**
+     * An evaluated entry of {@code auditAnnotations}.
+     *
+     * @param value the error, if the evaluation failed
+     */
+    public record AuditAnnotation(String key, String value, boolean failed) {}
+
+    /** Leaves out those whose value is null or blank. */
+    public List<AuditAnnotation> auditAnnotations(AdmissionValues values) {
+        if (annotations.isEmpty()) {
+            return List.of();
+        }
+        var run = new PolicyRun(values, variables, CelRules.OBJECT_COST_MAX);
+        var results = new ArrayList<AuditAnnotation>();
+        annotations.forEach(
+                (key, expression) -> {
+                    Object value = run.evaluate(expression);
+                    if (value instanceof Fault fault) {
+                        results.add(new AuditAnnotation(key, fault.message(), true));
+                    } else if (value instanceof String text && !text.isBlank()) {
+                        String stripped = text.strip();
+                        results.add(
+                                new AuditAnnotation(
+                                        key,
+                                        stripped.substring(
+                                                0,
+                                                Math.min(stripped.length(), ANNOTATION_CHARS_MAX)),
+                                        false));
+                    }
+                });
+        return results;
     }
 
     private static String message(PolicyRun run, Validation validation) {

@@ -89,10 +89,12 @@ final class Evictions {
                         KINDS,
                         options.fieldValidation(),
                         sent.warnings());
+        var admission = sent.admission(Operation.CREATE, KINDS.getFirst(), eviction);
+        updating.admit(admission);
         if (!ObjectMeta.name(eviction).equals(info.name())) {
             throw Failures.badRequest("name in URL does not match name in Eviction object");
         }
-        updating.review(sent, Operation.CREATE, KINDS.getFirst(), eviction);
+        updating.validate(admission);
         var asked =
                 eviction.get("deleteOptions") instanceof ObjectNode tree
                         ? DeleteOptions.ofTree(tree)

@@ -1,6 +1,8 @@
 package io.trireme.apiserver.registry;
 
 import io.trireme.api.GroupVersionKind;
+import io.trireme.api.kinds.catalog.BuiltInKinds;
+import io.trireme.api.resource.ResourceDefinition;
 import io.trireme.api.schema.SchemaCatalog;
 import io.trireme.api.status.StatusObject;
 import io.trireme.apiserver.AcceptHeader;
@@ -33,6 +35,13 @@ import java.util.Optional;
 
 /** The verbs of subresources. */
 final class SubresourceVerbs {
+    /** The legacy resource {@code bindings}, which admission tells from {@code pods/binding}. */
+    private final ResourceDefinition bindings =
+            BuiltInKinds.definitions().stream()
+                    .filter(one -> one.kind().equals(Subresources.BINDING))
+                    .findFirst()
+                    .orElseThrow();
+
     private final SchemaCatalog schemas;
     private final Verbs verbs;
     private final Updating updating;
@@ -67,10 +76,11 @@ final class SubresourceVerbs {
     ApiReply handle(Resource resource, ApiRequest request, RequestInfo info, User user)
             throws InterruptedException {
         if (Connects.serves(resource.name(), info.subresource())) {
-            if (!info.subresource().equals("log")) {
-                reviewConnection(resource, request, info, user);
-            }
-            return connects.reply(request, info, user);
+            var admitted =
+                    info.subresource().equals("log")
+                            ? request
+                            : admitConnection(resource, request, info, user);
+            return connects.reply(admitted, info, user);
         }
         var subresource = resource.definition().subresources().get(info.subresource());
         if (subresource == null) {
@@ -96,15 +106,18 @@ final class SubresourceVerbs {
         };
     }
 
-    private void reviewConnection(
+    /** Returns the request with the options that admission left. */
+    private ApiRequest admitConnection(
             Resource resource, ApiRequest request, RequestInfo info, User user)
             throws InterruptedException {
-        var asked = ConnectOptions.of(info, request.query());
-        updating.review(
-                Verbs.context(resource, request, info, user, WriteOptions.internal("")),
-                Operation.CONNECT,
-                new GroupVersionKind("", "v1", asked.path("kind").asString("")),
-                asked);
+        var options = ConnectOptions.of(info, request.query());
+        var kind = new GroupVersionKind("", "v1", options.path("kind").asString(""));
+        var admission =
+                Verbs.context(resource, request, info, user, WriteOptions.internal(""))
+                        .admission(Operation.CONNECT, kind, options);
+        boolean changed = updating.admit(admission);
+        updating.validate(admission);
+        return changed ? ConnectOptions.applyTo(request, info, options) : request;
     }
 
     /** A subresource that shows the whole object and changes a part of it. */
@@ -155,13 +168,28 @@ final class SubresourceVerbs {
                                             ? patchedScale(type, request, context, live)
                                             : decode(request, context, Subresources.SCALE);
                             Preconditions.requireIdentity(context, scale);
-                            updating.reviewUpdate(
-                                    context, Subresources.SCALE, scale, before(resource, live));
+                            admitScale(context, scale, live);
                             return new Updating.Changed(scaled(resource, live, scale), false);
                         };
         var updated = updating.update(context, Updating.Kind.MAIN, change);
         var object = resource.view().served(updated.object().tree());
         return replies.tree(200, form, scaleOf(resource, object), context.warnings());
+    }
+
+    private void admitScale(WriteContext context, ObjectNode scale, ObjectNode live)
+            throws InterruptedException {
+        var resource = context.resource();
+        var admission =
+                context.admission(
+                        Operation.UPDATE,
+                        resource.definition(),
+                        Subresources.SCALE,
+                        scale,
+                        Optional.of(before(resource, live)));
+        if (updating.admit(admission)) {
+            Preconditions.requireIdentity(context, scale);
+        }
+        updating.validate(admission);
     }
 
     private ObjectNode patchedScale(
@@ -186,7 +214,7 @@ final class SubresourceVerbs {
         var scale = patching.applyConfig(request.body(), Subresources.SCALE, context);
         Preconditions.requireIdentity(context, scale);
         var resource = context.resource();
-        updating.reviewUpdate(context, Subresources.SCALE, scale, before(resource, live));
+        admitScale(context, scale, live);
         var kind = resource.definition().kind();
         var config =
                 JsonNodeFactory.instance
@@ -237,13 +265,22 @@ final class SubresourceVerbs {
         var options = WriteOptions.of(request.query(), "CreateOptions");
         var sent = Verbs.context(pods, request, info, user, options);
         var binding = decode(request, sent, Subresources.BINDING);
-        String name = ObjectMeta.name(binding);
-        var context = info.name().isEmpty() ? sent.withName(name) : sent;
-        if (!name.equals(context.name())) {
+        boolean legacy = info.name().isEmpty();
+        var named = legacy ? sent.withName(ObjectMeta.name(binding)) : sent;
+        var admission =
+                named.admission(
+                        Operation.CREATE,
+                        legacy ? bindings : pods.definition(),
+                        Subresources.BINDING,
+                        binding,
+                        Optional.empty());
+        updating.admit(admission);
+        if (!ObjectMeta.name(binding).equals(named.name())) {
             throw Failures.badRequest("name in URL does not match name in Binding object");
         }
         Subresources.requireNodeTarget(binding);
-        updating.review(context, Operation.CREATE, Subresources.BINDING, binding);
+        updating.validate(admission);
+        var context = named.withSubresource("binding");
         updating.update(
                 context,
                 Updating.Kind.INTERNAL,

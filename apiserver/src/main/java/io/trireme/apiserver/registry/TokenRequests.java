@@ -37,7 +37,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -110,12 +109,22 @@ final class TokenRequests {
                         options.fieldValidation(),
                         context.warnings());
         var owned = owned(context, sent);
-        requireSameIdentity(context, sent);
-        updating.review(context, Operation.CREATE, KIND, sent);
+        var admission = context.admission(Operation.CREATE, KIND, owned);
+        updating.admit(admission);
+        requireSameIdentity(context, owned);
         var account = require(ACCOUNTS, context.namespace(), context.name());
-        requireUid(sent, account, context.name());
-        var spec = owned.path("spec");
+        requireUid(owned, account, context.name());
+        var spec = Fields.child(owned, "spec");
+        Fields.putIfAbsent(spec, "expirationSeconds", SECONDS_PRESET);
+        if (Fields.empty(spec, "audiences")) {
+            signer.audiences().forEach(spec.putArray("audiences")::add);
+        }
+        ObjectMeta.of(owned)
+                .put("name", context.name())
+                .put("namespace", context.namespace())
+                .put("uid", ObjectMeta.uid(account));
         requireLifetime(spec.path("expirationSeconds").asLong());
+        updating.validate(admission);
         var bound = bound(context, spec.path("boundObjectRef"));
         return replies.tree(
                 201, form, answer(context, owned, account, bound, signer), context.warnings());
@@ -289,9 +298,7 @@ final class TokenRequests {
         var spec = owned.path("spec");
         long seconds = spec.path("expirationSeconds").asLong();
         var audiences = ObjectMeta.texts(spec.path("audiences"));
-        if (audiences.isEmpty()) {
-            audiences = new ArrayList<>(signer.audiences());
-        }
+
         boolean extended =
                 signer.extendsExpiration()
                         && bound.pod().isPresent()

@@ -110,7 +110,7 @@ final class NodeRemoval implements AutoCloseable {
                 }
                 waiting.add(key + " is terminating");
             } catch (ApiClientException e) {
-                if (!e.isTooManyRequests()) {
+                if (!e.isTooManyRequests() && !e.isNamespaceTerminating()) {
                     throw e;
                 }
                 waiting.add(key + ": " + e.getMessage());

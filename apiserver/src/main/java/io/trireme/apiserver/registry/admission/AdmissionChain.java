@@ -1,19 +1,19 @@
 package io.trireme.apiserver.registry.admission;
 
 import io.trireme.apiserver.ObjectReader;
+import io.trireme.apiserver.ResourceCatalog;
 import io.trireme.apiserver.rbac.Authorizer;
 import io.trireme.apiserver.registry.object.Clock;
+import io.trireme.apiserver.registry.object.Trees;
 
 import java.util.List;
 
 /**
- * All policies over writes, one after the other; the first refusal ends the write. The server's own
- * come first, then those that users of the cluster have registered.
+ * The admission plugins in two phases: mutating before an object is validated, and validating
+ * afterwards. In each phase the built-in plugins run before users' policies and webhooks. The first
+ * denial ends the request.
  */
 public final class AdmissionChain {
-    /** Nobody may lock the cluster's users out of what they would have to repair. */
-    private static final String CONFIGURATION = "admissionregistration.k8s.io";
-
     private final List<Admission> policies;
     private final List<Admission> judges;
     private final List<Reviewer> reviewers;
@@ -32,25 +32,37 @@ public final class AdmissionChain {
             ActiveNamespaces namespaces,
             Clock clock,
             Authorizer authorizer,
+            ResourceCatalog catalog,
             List<Reviewer> reviewers) {
+        var limitRanger = new LimitRanger(reader);
+        var serviceAccount = new PodServiceAccount(reader, live, clock);
+        var priority = new PodPriority(reader, live);
+        var runtimeClass = new PodRuntimeClass(reader, live);
         return new AdmissionChain(
                 List.of(
                         new NamespaceLifecycle(namespaces),
-                        new LimitRanger(reader),
-                        new PodServiceAccount(reader, live, clock),
+                        limitRanger,
+                        serviceAccount,
                         new NewNodeTaint(),
-                        new PodPriority(reader, live),
+                        priority,
                         new DefaultTolerations(),
                         new DefaultStorageClass(reader),
                         new InUseProtection(),
-                        new ClaimResize(reader),
-                        new PodRuntimeClass(reader, live),
+                        runtimeClass,
                         new PodTopologyLabels(reader, live),
                         new ServerTimes(clock),
                         new DefaultIngressClass(reader),
-                        new CertificateRequests(clock),
-                        new CertificatePolicy(authorizer)),
-                List.of(new PodSecurity(reader, live)),
+                        new CertificateRequests(clock)),
+                List.of(
+                        new PolicyParamAccess(authorizer, catalog, live),
+                        limitRanger::validate,
+                        serviceAccount::validate,
+                        new PodSecurity(reader, live),
+                        priority::validate,
+                        new ClaimResize(reader),
+                        runtimeClass::validate,
+                        new CertificatePolicy(authorizer),
+                        new PodResize(reader, live)),
                 reviewers);
     }
 
@@ -62,13 +74,23 @@ public final class AdmissionChain {
      */
     public boolean admit(AdmissionRequest request) throws InterruptedException {
         run(policies, request);
-        if (!isReviewed(request) || !change(request, false)) {
+        if (!isReviewed(request)) {
             return false;
         }
-        // What was added gets what every object has (a sidecar its token), and who asks to see the
-        // result is asked again.
+        var reinvocation = new Reinvocation();
+        change(request, reinvocation);
+        if (!reinvocation.anyChange()) {
+            return false;
+        }
+        // The built-in plugins complete what was added, such as a sidecar's token mount.
+        var object = request.object().orElseThrow();
+        var mutated = object.deepCopy();
         run(policies, request);
-        change(request, true);
+        if (!Trees.same(mutated, object)) {
+            reinvocation.recordChange();
+        }
+        reinvocation.startSecondRound();
+        change(request, reinvocation);
         return true;
     }
 
@@ -82,18 +104,8 @@ public final class AdmissionChain {
         }
     }
 
-    /** As both, of something that is done with an object and never stored, such as a Binding. */
-    public void review(AdmissionRequest part) throws InterruptedException {
-        change(part, false);
-        for (var reviewer : reviewers) {
-            reviewer.judge(part);
-        }
-    }
-
     private static boolean isReviewed(AdmissionRequest request) {
-        return request.reviewed()
-                && !request.resource().group().equals(CONFIGURATION)
-                && !LeaderLeases.isOwnWrite(request);
+        return request.reviewed() && !LeaderLeases.isOwnWrite(request);
     }
 
     private static void run(List<Admission> policies, AdmissionRequest request)
@@ -103,11 +115,10 @@ public final class AdmissionChain {
         }
     }
 
-    private boolean change(AdmissionRequest request, boolean again) throws InterruptedException {
-        boolean changed = false;
+    private void change(AdmissionRequest request, Reinvocation reinvocation)
+            throws InterruptedException {
         for (var reviewer : reviewers) {
-            changed |= reviewer.change(request, again);
+            reviewer.change(request, reinvocation);
         }
-        return changed;
     }
 }

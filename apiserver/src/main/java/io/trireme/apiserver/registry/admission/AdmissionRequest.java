@@ -4,11 +4,16 @@ import io.trireme.api.GroupResource;
 import io.trireme.api.GroupVersionKind;
 import io.trireme.api.apply.ObjectVersions;
 import io.trireme.api.resource.ResourceDefinition;
+import io.trireme.api.schema.Schema;
+import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.User;
+import io.trireme.apiserver.registry.object.Failures;
+import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.Warnings;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -42,6 +47,7 @@ public record AdmissionRequest(
      * What is written.
      *
      * @param kind of what was sent, which for some subresources is not the resource's own (Binding)
+     * @param schema of that kind
      * @param versions the other versions of its objects
      * @param reader reads an object that was changed outside as if a client had sent it
      * @param name empty for a create whose name will be generated, and where a collection is
@@ -51,6 +57,7 @@ public record AdmissionRequest(
     public record Target(
             ResourceDefinition definition,
             GroupVersionKind kind,
+            Schema schema,
             ObjectVersions versions,
             UnaryOperator<ObjectNode> reader,
             String namespace,
@@ -92,18 +99,27 @@ public record AdmissionRequest(
         return target.name();
     }
 
-    /** The name in a refusal; the deletion of a collection names no object. */
+    /** The name in a denial. A new object may have only a prefix, and a collection has none. */
     public String shownName() {
-        return name().isEmpty() ? "Unknown" : name();
+        return name().isEmpty()
+                ? object.map(one -> ObjectMeta.text(one, "generateName"))
+                        .filter(prefix -> !prefix.isEmpty())
+                        .orElse("Unknown")
+                : name();
+    }
+
+    /** A denial with status 403. */
+    public ApiStatusException forbidden(String why) {
+        return Failures.forbidden(resource(), shownName(), why, List.of());
     }
 
     public String subresource() {
         return target.subresource();
     }
 
-    /** Whether this creates an object of a resource. */
+    /** Whether this creates an object of a resource itself, and no subresource. */
     public boolean creates(String group, String plural) {
-        return operation == Operation.CREATE && about(group, plural);
+        return operation == Operation.CREATE && subresource().isEmpty() && about(group, plural);
     }
 
     /** Whether this updates an object of a resource itself, and no subresource. */

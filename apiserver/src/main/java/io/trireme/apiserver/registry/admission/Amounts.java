@@ -1,19 +1,19 @@
 package io.trireme.apiserver.registry.admission;
 
+import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.Quantities;
 import io.trireme.api.quantity.Quantity;
 
 import tools.jackson.databind.JsonNode;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Amounts of resources by name, in the order in which they were written. */
 final class Amounts {
     private Amounts() {}
 
-    /** What is no quantity is left out: validation will say so. */
+    /** Skips values that are not quantities; validation reports them. */
     static Map<String, Quantity> of(JsonNode list) {
         Map<String, Quantity> amounts = new LinkedHashMap<>();
         for (var entry : list.properties()) {
@@ -23,31 +23,44 @@ final class Amounts {
         return amounts;
     }
 
-    /** The sums of the resources that are in all lists; of no list, none. */
-    static Map<String, Quantity> sumOfCommon(List<Map<String, Quantity>> lists) {
-        Map<String, Quantity> sums = new LinkedHashMap<>();
-        if (lists.isEmpty()) {
-            return sums;
+    /**
+     * A pod's totals without its overhead: the sum of its containers and sidecars, or of an init
+     * container and the sidecars before it if that is more (KEP-753). Pod-level amounts replace
+     * them.
+     *
+     * @param list {@code requests} or {@code limits}
+     */
+    static Map<String, Quantity> ofPod(JsonNode pod, String list) {
+        Map<String, Quantity> total = new LinkedHashMap<>();
+        for (var container : Fields.objects(pod, "spec", "containers")) {
+            add(total, of(Fields.at(container, "resources", list)));
         }
-        for (var name : lists.getFirst().keySet()) {
-            if (lists.stream().allMatch(list -> list.containsKey(name))) {
-                var total = Quantity.ZERO;
-                for (var list : lists) {
-                    total = total.add(decimal(list.get(name)));
-                }
-                sums.put(name, total);
+        Map<String, Quantity> sidecars = new LinkedHashMap<>();
+        Map<String, Quantity> starting = new LinkedHashMap<>();
+        for (var container : Fields.objects(pod, "spec", "initContainers")) {
+            var own = of(Fields.at(container, "resources", list));
+            if (isSidecar(container)) {
+                add(total, own);
+                add(sidecars, own);
+            } else {
+                add(own, sidecars);
+                raise(starting, own);
             }
         }
-        return sums;
+        raise(total, starting);
+        total.putAll(of(Fields.at(pod, "spec", "resources", list)));
+        return total;
     }
 
-    /** Kubernetes prints sums without factors of 1024. */
-    private static Quantity decimal(Quantity amount) {
-        return new Quantity(amount.amount(), Quantity.Format.DECIMAL_SI);
+    static boolean isSidecar(JsonNode initContainer) {
+        return Fields.text(initContainer, "restartPolicy").equals("Always");
     }
 
-    /** Raises the amounts of {@code to} to those of {@code from}. */
-    static void raise(Map<String, Quantity> to, Map<String, Quantity> from) {
+    static void add(Map<String, Quantity> to, Map<String, Quantity> from) {
+        from.forEach((name, amount) -> to.merge(name, amount, Quantity::add));
+    }
+
+    private static void raise(Map<String, Quantity> to, Map<String, Quantity> from) {
         from.forEach((name, amount) -> to.merge(name, amount, Amounts::larger));
     }
 

@@ -4,11 +4,9 @@ import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.Quantities;
 import io.trireme.api.quantity.Quantity;
 import io.trireme.apiserver.ObjectReader;
-import io.trireme.apiserver.registry.object.Failures;
 
 import tools.jackson.databind.node.ObjectNode;
 
-import java.util.List;
 import java.util.Optional;
 
 /** A bound claim may ask for more only if its storage class says that volumes can grow. */
@@ -38,12 +36,9 @@ public final class ClaimResize implements Admission {
         if (grows
                 && Fields.text(before, "status", "phase").equals("Bound")
                 && !mayGrow(claim, before)) {
-            throw Failures.forbidden(
-                    request.resource(),
-                    request.name(),
+            throw request.forbidden(
                     "only dynamically provisioned pvc can be resized and the storageclass that"
-                            + " provisions the pvc must support resize",
-                    List.of());
+                            + " provisions the pvc must support resize");
         }
     }
 

@@ -3,7 +3,7 @@ package io.trireme.apiserver.registry.admission;
 import io.trireme.api.GroupResource;
 import io.trireme.api.kinds.Fields;
 import io.trireme.apiserver.ObjectReader;
-import io.trireme.apiserver.registry.object.Failures;
+import io.trireme.apiserver.registry.object.ObjectMeta;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -30,28 +30,38 @@ public final class LimitRanger implements Admission {
 
     @Override
     public void admit(AdmissionRequest request) {
-        boolean newPod = request.creates("", "pods") && request.subresource().isEmpty();
-        boolean resized = request.about("", "pods") && request.subresource().equals("resize");
+        if (isPod(request)) {
+            ranges(request).forEach(range -> fill(request.object().orElseThrow(), range));
+        }
+    }
+
+    /** The validating half, which sees the object after all mutations. */
+    void validate(AdmissionRequest request) {
         boolean claim =
-                request.about("", "persistentvolumeclaims") && request.subresource().isEmpty();
-        if (request.object().isEmpty() || !(newPod || resized || claim)) {
+                request.creates("", "persistentvolumeclaims")
+                        || request.updates("", "persistentvolumeclaims");
+        if (!claim && !isPod(request)) {
             return;
         }
-        var object = request.object().get();
-        if (request.before().isPresent() && Fields.has(object, "metadata", "deletionTimestamp")) {
-            return;
-        }
-        var ranges = cached.list(RANGES, request.namespace());
-        if (!claim) {
-            ranges.forEach(range -> fill(object, range));
-        }
-        for (var range : ranges) {
+        var object = request.object().orElseThrow();
+        for (var range : ranges(request)) {
             var broken = claim ? RangeLimits.claim(object, range) : RangeLimits.pod(object, range);
             if (!broken.isEmpty()) {
-                throw Failures.forbidden(
-                        request.resource(), request.name(), joined(broken), List.of());
+                throw request.forbidden(joined(broken));
             }
         }
+    }
+
+    private static boolean isPod(AdmissionRequest request) {
+        return request.creates("", "pods")
+                || (request.about("", "pods") && request.subresource().equals("resize"));
+    }
+
+    /** None apply to an object that is being deleted, so its finalizers can be removed. */
+    private List<ObjectNode> ranges(AdmissionRequest request) {
+        return request.before().filter(ObjectMeta::deleting).isPresent()
+                ? List.of()
+                : cached.list(RANGES, request.namespace());
     }
 
     /** As Kubernetes prints several errors: each once, in brackets. */

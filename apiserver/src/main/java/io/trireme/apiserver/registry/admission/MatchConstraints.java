@@ -1,6 +1,7 @@
 package io.trireme.apiserver.registry.admission;
 
 import io.trireme.api.kinds.Fields;
+import io.trireme.api.resource.ResourceDefinition;
 import io.trireme.api.selector.LabelSelector;
 
 import tools.jackson.databind.JsonNode;
@@ -67,37 +68,40 @@ public record MatchConstraints(
     }
 
     /**
-     * The version in which whoever is asked sees the object; empty if it is not asked.
+     * The requested resource or the equivalent one that a rule names; empty if there is no match.
      *
      * @throws io.trireme.api.status.ApiStatusException 404 if the object's namespace is not there
      */
-    public Optional<String> version(AdmissionRequest request, Surroundings around) {
-        var version = version(rules, request, around);
-        return version.isPresent()
-                        && version(excluded, request, around).isEmpty()
-                        && selects(request)
-                        && selectsNamespace(request, around)
-                ? version
-                : Optional.empty();
+    public Optional<ResourceDefinition> match(AdmissionRequest request, Surroundings around) {
+        return match(rules, request, around)
+                .filter(
+                        _ ->
+                                match(excluded, request, around).isEmpty()
+                                        && selects(request)
+                                        && selectsNamespace(request, around));
     }
 
-    private Optional<String> version(
+    private Optional<ResourceDefinition> match(
             List<ResourceRule> some, AdmissionRequest request, Surroundings around) {
-        String asked = request.target().definition().kind().version();
-        if (some.stream().anyMatch(rule -> rule.matches(request, asked))) {
-            return Optional.of(asked);
+        var requested = request.target().definition();
+        if (some.stream().anyMatch(rule -> rule.matches(request, requested))) {
+            return Optional.of(requested);
         }
-        if (!equivalent || some.isEmpty() || request.isPart()) {
+        if (!equivalent || some.isEmpty()) {
             return Optional.empty();
         }
-        var others = around.otherVersions(request.target().definition());
+        var others = around.equivalents(request);
         return some.stream()
-                .flatMap(rule -> others.stream().filter(version -> rule.matches(request, version)))
+                .flatMap(rule -> others.stream().filter(other -> rule.matches(request, other)))
                 .findFirst();
     }
 
     /** What an object was counts as well as what it becomes, so that nobody slips out of sight. */
     private boolean selects(AdmissionRequest request) {
+        if (request.operation() == AdmissionRequest.Operation.CONNECT) {
+            // Connection options have no labels, not even an empty set.
+            return objects.matchesEverything();
+        }
         return objects.matchesEverything()
                 || request.object().filter(objects::selects).isPresent()
                 || request.before().filter(objects::selects).isPresent();

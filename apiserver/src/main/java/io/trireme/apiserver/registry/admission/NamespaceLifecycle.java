@@ -30,7 +30,7 @@ public final class NamespaceLifecycle implements Admission {
                         NAMESPACES, request.name(), "this namespace may not be deleted", List.of());
             }
         } else if (!request.namespace().isEmpty() && request.operation() == CREATE) {
-            namespaces.require(request.resource(), request.namespace(), request.name());
+            namespaces.require(request.resource(), request.namespace(), request.shownName());
         }
     }
 }

@@ -33,14 +33,6 @@ public final class PodPriority implements Admission {
 
     @Override
     public void admit(AdmissionRequest request) {
-        if (request.about(CLASSES.group(), CLASSES.resource())) {
-            if (request.object().isPresent()) {
-                requireOneDefault(request, request.object().get());
-            } else {
-                requireNoSystemClass(request, request.before().orElseThrow());
-            }
-            return;
-        }
         if (request.updates("", "pods")) {
             keepPriority(request.object().orElseThrow(), request.before().orElseThrow());
         }
@@ -64,32 +56,38 @@ public final class PodPriority implements Admission {
         }
         var given = spec.path("priority");
         if (given.isNumber() && given.asInt() != value) {
-            throw Failures.forbidden(
-                    request.resource(),
-                    request.name(),
+            throw request.forbidden(
                     "the integer value of priority ("
                             + given.asInt()
                             + ") must not be provided in pod spec; priority admission controller"
                             + " computed "
                             + value
-                            + " from the given PriorityClass name",
-                    List.of());
+                            + " from the given PriorityClass name");
         }
         spec.put("priority", value);
         String givenPolicy = spec.path("preemptionPolicy").asString("");
         if (!givenPolicy.isEmpty() && !givenPolicy.equals(preemption)) {
-            throw Failures.forbidden(
-                    request.resource(),
-                    request.name(),
+            throw request.forbidden(
                     "the string value of PreemptionPolicy ("
                             + givenPolicy
                             + ") must not be provided in pod spec; priority admission controller"
                             + " computed "
                             + preemption
-                            + " from the given PriorityClass name",
-                    List.of());
+                            + " from the given PriorityClass name");
         }
         spec.put("preemptionPolicy", preemption);
+    }
+
+    /** The validating half, for PriorityClasses. */
+    void validate(AdmissionRequest request) {
+        if (!request.resource().equals(CLASSES)) {
+            return;
+        }
+        if (request.object().isPresent()) {
+            requireOneDefault(request, request.object().get());
+        } else {
+            requireNoSystemClass(request, request.before().orElseThrow());
+        }
     }
 
     /** A client that replaces a pod from its own manifest does not send these fields. */
@@ -139,11 +137,8 @@ public final class PodPriority implements Admission {
                 .or(() -> live.read(CLASSES, "", name))
                 .orElseThrow(
                         () ->
-                                Failures.forbidden(
-                                        request.resource(),
-                                        request.name(),
-                                        "no PriorityClass with name " + name + " was found",
-                                        List.of()));
+                                request.forbidden(
+                                        "no PriorityClass with name " + name + " was found"));
     }
 
     /** Of several default classes the one with the lowest value counts. */

@@ -4,9 +4,10 @@ import io.trireme.api.GroupResource;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ObjectReader;
-import io.trireme.apiserver.registry.object.Failures;
 
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
@@ -30,43 +31,57 @@ public final class PodRuntimeClass implements Admission {
                 || !(request.object().orElseThrow().get("spec") instanceof ObjectNode spec)) {
             return;
         }
-        String name = Fields.text(spec, "runtimeClassName");
-        if (name.isEmpty()) {
-            requireNoOverhead(request, spec);
-            return;
+        var found = runtimeClass(request, spec);
+        if (found.path("overhead").isObject()) {
+            var fixed = Fields.at(found, "overhead", "podFixed");
+            if (!Fields.empty(spec, "overhead")) {
+                requireOverhead(request, spec, found);
+            } else if (fixed.isObject()) {
+                spec.set("overhead", fixed.deepCopy());
+            }
         }
-        var found =
-                cached.find(CLASSES, "", name)
-                        .or(() -> live.read(CLASSES, "", name))
-                        .orElseThrow(
-                                () -> rejected(request, "RuntimeClass \"" + name + "\" not found"));
-        overhead(request, spec, found);
         if (found.get("scheduling") instanceof ObjectNode scheduling) {
             nodeSelector(request, spec, scheduling);
             tolerations(spec, scheduling);
         }
     }
 
-    private static void requireNoOverhead(AdmissionRequest request, ObjectNode spec) {
-        if (Fields.has(spec, "overhead")) {
-            throw rejected(
-                    request,
-                    "Pod Overhead set without corresponding RuntimeClass defined Overhead");
+    /** The validating half, which sees the pod after all mutations. */
+    void validate(AdmissionRequest request) {
+        if (request.creates("", "pods")) {
+            var spec = request.object().orElseThrow().path("spec");
+            requireOverhead(request, spec, runtimeClass(request, spec));
         }
     }
 
-    private static void overhead(
-            AdmissionRequest request, ObjectNode spec, ObjectNode runtimeClass) {
-        if (!Fields.has(runtimeClass, "overhead")) {
-            requireNoOverhead(request, spec);
-            return;
-        }
-        var fixed = Fields.at(runtimeClass, "overhead", "podFixed");
-        if (Fields.has(spec, "overhead") && !spec.get("overhead").equals(fixed)) {
-            throw rejected(request, "Pod's Overhead doesn't match RuntimeClass's defined Overhead");
-        }
-        if (fixed.isObject()) {
-            spec.set("overhead", fixed.deepCopy());
+    /** A missing node if the pod names no class. */
+    private JsonNode runtimeClass(AdmissionRequest request, JsonNode spec) {
+        String name = Fields.text(spec, "runtimeClassName");
+        return name.isEmpty()
+                ? MissingNode.getInstance()
+                : cached.find(CLASSES, "", name)
+                        .or(() -> live.read(CLASSES, "", name))
+                        .orElseThrow(
+                                () -> rejected(request, "RuntimeClass \"" + name + "\" not found"));
+    }
+
+    private static void requireOverhead(
+            AdmissionRequest request, JsonNode spec, JsonNode runtimeClass) {
+        var own = Amounts.of(spec.path("overhead"));
+        var fixed = Amounts.of(Fields.at(runtimeClass, "overhead", "podFixed"));
+        boolean same =
+                own.keySet().equals(fixed.keySet())
+                        && own.entrySet().stream()
+                                .allMatch(
+                                        one ->
+                                                one.getValue().compareTo(fixed.get(one.getKey()))
+                                                        == 0);
+        if (!same) {
+            throw rejected(
+                    request,
+                    Fields.has(runtimeClass, "overhead")
+                            ? "Pod's Overhead doesn't match RuntimeClass's defined Overhead"
+                            : "Pod Overhead set without corresponding RuntimeClass defined Overhead");
         }
     }
 
@@ -81,13 +96,10 @@ public final class PodRuntimeClass implements Admission {
                             : spec.putObject("nodeSelector");
             String given = Fields.text(selector, label);
             if (selector.has(label) && !given.equals(value)) {
-                throw Failures.forbidden(
-                        request.resource(),
-                        request.name(),
+                throw request.forbidden(
                         "conflict: runtimeClass.scheduling.nodeSelector[%s] = %s;"
                                         .formatted(label, value)
-                                + " pod.spec.nodeSelector[%s] = %s".formatted(label, given),
-                        List.of());
+                                + " pod.spec.nodeSelector[%s] = %s".formatted(label, given));
             }
             selector.put(label, value);
         }
@@ -138,7 +150,6 @@ public final class PodRuntimeClass implements Admission {
     }
 
     private static ApiStatusException rejected(AdmissionRequest request, String why) {
-        return Failures.forbidden(
-                request.resource(), request.name(), "pod rejected: " + why, List.of());
+        return request.forbidden("pod rejected: " + why);
     }
 }

@@ -1,9 +1,9 @@
 package io.trireme.apiserver.registry.admission;
 
 import io.trireme.api.GroupResource;
+import io.trireme.api.kinds.Fields;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.registry.object.Clock;
-import io.trireme.apiserver.registry.object.Failures;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -45,8 +45,8 @@ public final class PodServiceAccount implements Admission {
                 || !(request.object().orElseThrow().get("spec") instanceof ObjectNode spec)) {
             return;
         }
-        var annotations = request.object().get().path("metadata").path("annotations");
-        if (annotations.has("kubernetes.io/config.mirror")) {
+        if (isMirror(request)) {
+            validate(request);
             return;
         }
         String name = spec.path("serviceAccountName").asString("");
@@ -64,6 +64,64 @@ public final class PodServiceAccount implements Admission {
                 && !secrets.isEmpty()) {
             spec.set("imagePullSecrets", secrets.deepCopy());
         }
+        deny(request, PodSecretReferences.findViolation(spec, account));
+    }
+
+    /** The validating half, which sees the pod after all mutations. */
+    void validate(AdmissionRequest request) throws InterruptedException {
+        boolean ephemeral =
+                request.about("", "pods") && request.subresource().equals("ephemeralcontainers");
+        if (!ephemeral && !request.creates("", "pods")) {
+            return;
+        }
+        var spec = request.object().orElseThrow().path("spec");
+        if (!ephemeral && isMirror(request)) {
+            deny(request, findMirrorViolation(spec));
+            return;
+        }
+        String name = Fields.text(spec, "serviceAccountName");
+        if (name.isEmpty()) {
+            throw request.forbidden(
+                    "no service account specified for pod "
+                            + request.namespace()
+                            + "/"
+                            + request.name());
+        }
+        var account = require(request, name);
+        deny(
+                request,
+                ephemeral
+                        ? PodSecretReferences.findEphemeralViolation(spec, account)
+                        : PodSecretReferences.findViolation(spec, account));
+    }
+
+    private static boolean isMirror(AdmissionRequest request) {
+        return Fields.has(
+                request.object().orElseThrow(),
+                "metadata",
+                "annotations",
+                "kubernetes.io/config.mirror");
+    }
+
+    /** A node creates its mirror pods, and must not gain access to credentials through them. */
+    private static Optional<String> findMirrorViolation(JsonNode spec) {
+        if (!Fields.empty(spec, "serviceAccountName")) {
+            return Optional.of("a mirror pod may not reference service accounts");
+        }
+        if (PodSecretReferences.any(spec)) {
+            return Optional.of("a mirror pod may not reference secrets");
+        }
+        return Fields.objects(spec, "volumes").stream()
+                .flatMap(volume -> Fields.objects(volume, "projected", "sources").stream())
+                .filter(source -> Fields.has(source, "serviceAccountToken"))
+                .findFirst()
+                .map(_ -> "a mirror pod may not use ServiceAccountToken volume projections");
+    }
+
+    private static void deny(AdmissionRequest request, Optional<String> violation) {
+        if (violation.isPresent()) {
+            throw request.forbidden(violation.get());
+        }
     }
 
     private ObjectNode require(AdmissionRequest request, String name) throws InterruptedException {
@@ -79,17 +137,14 @@ public final class PodServiceAccount implements Admission {
                 return account.get();
             }
         }
-        throw Failures.forbidden(
-                request.resource(),
-                request.name(),
+        throw request.forbidden(
                 "error looking up service account "
                         + request.namespace()
                         + "/"
                         + name
                         + ": serviceaccount \""
                         + name
-                        + "\" not found",
-                List.of());
+                        + "\" not found");
     }
 
     private static boolean mountsToken(ObjectNode spec, ObjectNode account) {
@@ -124,7 +179,7 @@ public final class PodServiceAccount implements Admission {
     private static Optional<String> existingVolume(ObjectNode spec) {
         for (var volume : spec.path("volumes")) {
             String name = volume.path("name").asString("");
-            if (name.startsWith("kube-api-access-") && volume.has("projected")) {
+            if (name.startsWith("kube-api-access-")) {
                 return Optional.of(name);
             }
         }

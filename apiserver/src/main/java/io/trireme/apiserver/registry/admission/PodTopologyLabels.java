@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * A pod that gets a node gets the labels that say in which region and zone it is, so that programs
- * in it can be told without a right to read nodes (KEP-4742). Labels it has already stay.
+ * in it can be told without a right to read nodes (KEP-4742). The node's values win.
  */
 public final class PodTopologyLabels implements Admission {
     private static final GroupResource NODES = new GroupResource("", "nodes");
@@ -27,24 +27,30 @@ public final class PodTopologyLabels implements Admission {
 
     @Override
     public void admit(AdmissionRequest request) {
-        if (!request.about("", "pods") || request.object().isEmpty()) {
-            return;
-        }
-        var pod = request.object().get();
-        String node = Fields.text(pod, "spec", "nodeName");
-        boolean placed =
-                request.before().filter(old -> Fields.has(old, "spec", "nodeName")).isPresent();
-        if (!node.isEmpty() && !placed) {
+        String node = nodeName(request);
+        if (!node.isEmpty()) {
             cached.find(NODES, "", node)
                     .or(() -> live.read(NODES, "", node))
-                    .ifPresent(found -> copyLabels(found, pod));
+                    .ifPresent(found -> copyLabels(found, request.object().orElseThrow()));
         }
+    }
+
+    /** The node of a new pod or of a Binding, whose labels go to its pod; else empty. */
+    private static String nodeName(AdmissionRequest request) {
+        if (request.creates("", "pods")) {
+            return Fields.text(request.object().orElseThrow(), "spec", "nodeName");
+        }
+        if (request.about("", "pods") && request.kind().equals("Binding")) {
+            var target = request.object().orElseThrow().path("target");
+            return Fields.text(target, "kind").equals("Node") ? Fields.text(target, "name") : "";
+        }
+        return "";
     }
 
     private static void copyLabels(ObjectNode node, ObjectNode pod) {
         for (String label : LABELS) {
             String value = Fields.text(node, "metadata", "labels", label);
-            if (!value.isEmpty() && !Fields.has(pod, "metadata", "labels", label)) {
+            if (Fields.has(node, "metadata", "labels", label)) {
                 Fields.child(Fields.child(pod, "metadata"), "labels").put(label, value);
             }
         }

@@ -23,7 +23,10 @@ final class RangeLimits {
             switch (Fields.text(limit, "type")) {
                 case "Container" -> limits.containers(pod, limit);
                 case "Pod" ->
-                        limits.check(limit, podAmounts(pod, "requests"), podAmounts(pod, "limits"));
+                        limits.check(
+                                limit,
+                                Amounts.ofPod(pod, "requests"),
+                                Amounts.ofPod(pod, "limits"));
                 default -> {}
             }
         }
@@ -40,23 +43,6 @@ final class RangeLimits {
 
     private static Map<String, Quantity> amounts(ObjectNode container, String list) {
         return Amounts.of(Fields.at(container, "resources", list));
-    }
-
-    /**
-     * What all containers ask for together, or one that runs before them if that is more; what the
-     * pod says of itself counts instead.
-     */
-    private static Map<String, Quantity> podAmounts(ObjectNode pod, String list) {
-        var total =
-                Amounts.sumOfCommon(
-                        Fields.objects(pod, "spec", "containers").stream()
-                                .map(container -> amounts(container, list))
-                                .toList());
-        for (var container : Fields.objects(pod, "spec", "initContainers")) {
-            Amounts.raise(total, amounts(container, list));
-        }
-        total.putAll(Amounts.of(Fields.at(pod, "spec", "resources", list)));
-        return total;
     }
 
     /** A claim has no limits; its request must lie between both bounds. */

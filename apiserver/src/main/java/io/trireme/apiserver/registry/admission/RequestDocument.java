@@ -2,8 +2,8 @@ package io.trireme.apiserver.registry.admission;
 
 import static io.trireme.apiserver.registry.admission.AdmissionRequest.Operation.CONNECT;
 
-import io.trireme.api.GroupResource;
 import io.trireme.api.GroupVersionKind;
+import io.trireme.api.resource.ResourceDefinition;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -15,21 +15,17 @@ import tools.jackson.databind.node.ObjectNode;
 public final class RequestDocument {
     private RequestDocument() {}
 
-    /**
-     * @param version in which they see the object
-     */
-    public static ObjectNode of(AdmissionRequest request, String version) {
+    public static ObjectNode of(SeenWrite write) {
+        var request = write.request();
         var target = request.target();
         var kind = target.kind();
-        var seen =
-                request.isPart() ? kind : new GroupVersionKind(kind.group(), version, kind.kind());
-        var resource = request.resource();
+        var seen = request.isPart() ? kind : write.matched().kind();
         var document = JsonNodeFactory.instance.objectNode();
         put(document, "kind", seen);
-        put(document, "resource", resource, version);
+        put(document, "resource", write.matched());
         putUnlessEmpty(document, "subResource", request.subresource());
         put(document, "requestKind", kind);
-        put(document, "requestResource", resource, target.definition().kind().version());
+        put(document, "requestResource", target.definition());
         putUnlessEmpty(document, "requestSubResource", request.subresource());
         putUnlessEmpty(document, "name", request.name());
         // As in Kubernetes, a namespace is in itself.
@@ -53,12 +49,11 @@ public final class RequestDocument {
                 .put("kind", kind.kind());
     }
 
-    private static void put(
-            ObjectNode document, String field, GroupResource resource, String version) {
+    private static void put(ObjectNode document, String field, ResourceDefinition resource) {
         document.putObject(field)
-                .put("group", resource.group())
-                .put("version", version)
-                .put("resource", resource.resource());
+                .put("group", resource.kind().group())
+                .put("version", resource.kind().version())
+                .put("resource", resource.plural());
     }
 
     private static void putUnlessEmpty(ObjectNode document, String field, String value) {

@@ -1,6 +1,7 @@
 package io.trireme.apiserver.registry.admission;
 
 import io.trireme.api.kinds.Fields;
+import io.trireme.api.resource.ResourceDefinition;
 
 import tools.jackson.databind.JsonNode;
 
@@ -33,12 +34,12 @@ record ResourceRule(
     }
 
     /**
-     * @param version in which the object would be seen, which may be another one than the request's
+     * @param as the requested resource or an equivalent one
      */
-    boolean matches(AdmissionRequest request, String version) {
+    boolean matches(AdmissionRequest request, ResourceDefinition as) {
         return holds(operations, request.operation().name())
-                && holds(groups, request.resource().group())
-                && holds(versions, version)
+                && holds(groups, as.kind().group())
+                && holds(versions, as.kind().version())
                 && (names.isEmpty() || names.contains(request.name()))
                 && inScope(request)
                 && resources.stream().anyMatch(entry -> isAbout(entry, request));

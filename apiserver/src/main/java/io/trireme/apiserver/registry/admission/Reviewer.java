@@ -1,22 +1,19 @@
 package io.trireme.apiserver.registry.admission;
 
-/** Asks whom users of the cluster have registered: webhooks, or policies of one sort. */
+/** A dynamic admission mechanism: the registered webhooks, or the policies of one type. */
 public interface Reviewer {
     /**
-     * Lets them change the object of a write, or refuse it.
+     * Runs one round of mutations, and records invocations and changes.
      *
-     * @param again whether they have seen it, and others have changed it since
-     * @return whether anybody changed it
-     * @throws io.trireme.api.status.ApiStatusException the write is refused
+     * @throws io.trireme.api.status.ApiStatusException the request is denied
      */
-    default boolean change(AdmissionRequest request, boolean again) throws InterruptedException {
-        return false;
-    }
+    default void change(AdmissionRequest request, Reinvocation reinvocation)
+            throws InterruptedException {}
 
     /**
-     * Lets them refuse what is about to be stored.
+     * Validates the final object.
      *
-     * @throws io.trireme.api.status.ApiStatusException the write is refused
+     * @throws io.trireme.api.status.ApiStatusException the request is denied
      */
     default void judge(AdmissionRequest request) throws InterruptedException {}
 }

@@ -1,88 +1,111 @@
 package io.trireme.apiserver.registry.admission;
 
-import io.trireme.api.apply.ObjectVersions;
+import io.trireme.api.codec.ObjectDecoder;
+import io.trireme.api.resource.ResourceDefinition;
 import io.trireme.api.schema.Schema;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.apiserver.registry.object.Trees;
 
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
- * A write in the version in which somebody wants to see it.
+ * A request with its objects in the version that a webhook or policy matched.
  *
- * @param schema of that version
+ * @param matched the requested resource or an equivalent one
+ * @param schema of the objects
+ * @param toRequested converts an object back to the requested version
  */
 public record SeenWrite(
         AdmissionRequest request,
-        String version,
+        ResourceDefinition matched,
         Optional<ObjectNode> object,
         Optional<ObjectNode> before,
-        Schema schema) {
-
+        Schema schema,
+        UnaryOperator<ObjectNode> toRequested) {
     /**
      * @throws ApiStatusException 500 if the objects cannot be converted
      */
-    public static SeenWrite of(AdmissionRequest request, String version) {
-        var schema = request.target().definition().schema();
-        if (!hasVersions(request)) {
-            return new SeenWrite(request, version, request.object(), request.before(), schema);
+    public static SeenWrite of(
+            AdmissionRequest request, ResourceDefinition matched, Surroundings around) {
+        var target = request.target();
+        if (request.isPart()) {
+            // A Scale or a Binding is the same in every version of its resource.
+            return new SeenWrite(
+                    request,
+                    matched,
+                    request.object(),
+                    request.before(),
+                    target.schema(),
+                    UnaryOperator.identity());
         }
-        var object = request.object().map(one -> convert(request, one, schema, version));
-        var before = request.before().map(one -> convert(request, one, schema, version));
+        UnaryOperator<ObjectNode> toMatched =
+                one -> convert(request, one, target.definition(), matched, around);
         return new SeenWrite(
                 request,
-                version,
-                object.map(ObjectVersions.Versioned::object),
-                before.map(ObjectVersions.Versioned::object),
-                object.or(() -> before).orElseThrow().schema());
+                matched,
+                request.object().map(toMatched),
+                request.before().map(toMatched),
+                matched.schema(),
+                one -> convert(request, one, matched, target.definition(), around));
     }
 
-    /** Only custom resources are seen in other versions than the client's. */
-    private static boolean hasVersions(AdmissionRequest request) {
-        return !request.isPart() && request.target().definition().custom().isPresent();
-    }
-
-    /** The object itself if it is in that version. */
-    private static ObjectVersions.Versioned convert(
-            AdmissionRequest request, ObjectNode object, Schema schema, String version) {
-        String apiVersion = request.resource().group() + "/" + version;
+    /** Returns the object itself if it is in that version already. */
+    private static ObjectNode convert(
+            AdmissionRequest request,
+            ObjectNode object,
+            ResourceDefinition from,
+            ResourceDefinition to,
+            Surroundings around) {
+        if (from.custom().isEmpty()) {
+            return from.kind().equals(to.kind()) ? object : around.convertBuiltIn(object, from, to);
+        }
+        String apiVersion = to.kind().groupVersion().toString();
         return request.target()
                 .versions()
-                .find(object, schema, apiVersion)
+                .find(object, from.schema(), apiVersion)
                 .orElseThrow(
                         () ->
                                 new ApiStatusException(
-                                        ApiStatus.internal("no version " + apiVersion)));
+                                        ApiStatus.internal("no version " + apiVersion)))
+                .object();
     }
 
     /**
-     * Takes over what somebody made of the object. Who owns its fields is not for others to say.
+     * Replaces the request's object with a mutated one. Its managedFields stay as they are.
      *
-     * @param changed in the version in which it was seen; not changed
-     * @return whether it differs from what was there
-     * @throws ApiStatusException it fits the kind no more
+     * @param changed in the matched version; not modified
+     * @return whether the object differs
+     * @throws ApiStatusException the mutated object does not fit its schema
      */
     public boolean replace(ObjectNode changed) {
-        var target = request.target();
-        String served = target.definition().kind().version();
-        var back =
-                hasVersions(request) ? convert(request, changed, schema, served).object() : changed;
-        var read = target.reader().apply(back);
-        var object = request.object().orElseThrow();
-        var owners = object.path("metadata").path("managedFields");
+        if (Trees.same(changed, object.orElseThrow())) {
+            return false;
+        }
+        var read = request.target().reader().apply(toRequested.apply(conformed(changed)));
+        var present = request.object().orElseThrow();
+        var owners = present.path("metadata").path("managedFields");
         if (read.get("metadata") instanceof ObjectNode metadata) {
             metadata.remove("managedFields");
             if (!owners.isMissingNode()) {
                 metadata.set("managedFields", owners);
             }
         }
-        if (read.equals(object)) {
+        if (Trees.same(read, present)) {
             return false;
         }
-        object.removeAll();
-        object.setAll(read);
+        present.removeAll();
+        present.setAll(read);
         return true;
+    }
+
+    /** A conversion expects an object that fits the schema of its version. */
+    private ObjectNode conformed(ObjectNode changed) {
+        return request.isPart() || matched.kind().equals(request.target().kind())
+                ? changed
+                : ObjectDecoder.conform(changed, schema).object();
     }
 }

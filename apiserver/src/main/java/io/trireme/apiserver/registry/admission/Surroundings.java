@@ -9,10 +9,11 @@ import io.trireme.api.resource.ResourceDefinition;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ObjectReader;
-import io.trireme.apiserver.ResourceCatalog;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
+import io.trireme.apiserver.registry.object.Resource;
+import io.trireme.apiserver.registry.object.ServedResources;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -21,7 +22,7 @@ import java.util.Optional;
 
 /** What webhooks and policies are chosen by beside the write itself. */
 public record Surroundings(
-        ObjectReader cached, LiveReader live, ResourceCatalog catalog, Authorizer authorizer) {
+        ObjectReader cached, LiveReader live, ServedResources served, Authorizer authorizer) {
     private static final GroupResource NAMESPACES = new GroupResource("", "namespaces");
 
     /**
@@ -41,7 +42,7 @@ public record Surroundings(
         return AdmissionValues.of(
                 write.object(),
                 write.before(),
-                RequestDocument.of(request, write.version()),
+                RequestDocument.of(write),
                 namespace(request),
                 question -> judge(request.user(), question));
     }
@@ -90,18 +91,18 @@ public record Surroundings(
                 : request.object();
     }
 
-    /**
-     * Other versions in which a resource is served. Built-in ones have none here that a rule would
-     * have to name: those with several forms are chosen by the form that the client uses.
-     */
-    List<String> otherVersions(ResourceDefinition definition) {
-        if (definition.custom().isEmpty()) {
-            return List.of();
-        }
-        return catalog.definitions().stream()
-                .filter(one -> one.groupResource().equals(definition.groupResource()))
-                .map(one -> one.kind().version())
-                .filter(version -> !version.equals(definition.kind().version()))
+    /** Converts a built-in object between two forms of one stored resource. */
+    ObjectNode convertBuiltIn(ObjectNode object, ResourceDefinition from, ResourceDefinition to) {
+        var stored = served.find(from).orElseThrow().view().stored(object.deepCopy());
+        return served.find(to).orElseThrow().view().served(stored);
+    }
+
+    /** The other versions and groups in which the requested resource or subresource is served. */
+    List<ResourceDefinition> equivalents(AdmissionRequest request) {
+        String subresource = request.subresource();
+        return served.equivalents(request.target().definition()).stream()
+                .map(Resource::definition)
+                .filter(one -> subresource.isEmpty() || one.subresources().containsKey(subresource))
                 .toList();
     }
 }

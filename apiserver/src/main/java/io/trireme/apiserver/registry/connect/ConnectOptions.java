@@ -1,7 +1,10 @@
 package io.trireme.apiserver.registry.connect;
 
+import io.trireme.api.kinds.Fields;
+import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.RequestInfo;
+import io.trireme.apiserver.registry.object.Failures;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -29,7 +32,11 @@ public final class ConnectOptions {
             case "attach" -> terminal("PodAttachOptions", query);
             case "portforward" -> {
                 var options = options("PodPortForwardOptions");
-                query.all("ports").forEach(options.putArray("ports")::add);
+                for (String ports : query.all("ports")) {
+                    for (String port : ports.split(",", -1)) {
+                        options.withArrayProperty("ports").add(GoNumbers.parsePort(port));
+                    }
+                }
                 yield options;
             }
             case String _ -> {
@@ -42,6 +49,38 @@ public final class ConnectOptions {
                 yield options(kind).put("path", ProxyPath.of(info).path());
             }
         };
+    }
+
+    /**
+     * The request with the query that mutated options stand for.
+     *
+     * @throws io.trireme.api.status.ApiStatusException 501 if a proxy's path was changed
+     */
+    public static ApiRequest applyTo(ApiRequest request, RequestInfo info, ObjectNode options) {
+        if (info.subresource().equals("proxy")) {
+            if (!options.path("path").asString("").equals(ProxyPath.of(info).path())) {
+                throw Failures.notImplemented(
+                        "admission may not change the path of a proxy request");
+            }
+            return request;
+        }
+        var query = new KubeletQuery();
+        FLAGS.forEach(flag -> query.flag(flag, Fields.flag(options, flag)));
+        if (!Fields.empty(options, "container")) {
+            query.add("container", Fields.text(options, "container"));
+        }
+        for (String list : List.of("command", "ports")) {
+            options.path(list).forEach(value -> query.add(list, value.asString("")));
+        }
+        return new ApiRequest(
+                request.method(),
+                request.path(),
+                QueryParameters.parse(query.encoded().replaceFirst("^\\?", "")),
+                request.headers(),
+                request.body(),
+                request.clientCertificate(),
+                request.remoteAddress(),
+                request.stream());
     }
 
     private static ObjectNode options(String kind) {

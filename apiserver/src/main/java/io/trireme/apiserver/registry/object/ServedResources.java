@@ -1,5 +1,6 @@
 package io.trireme.apiserver.registry.object;
 
+import io.trireme.api.GroupResource;
 import io.trireme.api.GroupVersion;
 import io.trireme.api.resource.ResourceDefinition;
 import io.trireme.apiserver.ResourceCatalog;
@@ -27,6 +28,7 @@ public final class ServedResources implements ResourceCatalog {
     /** What is served at one moment; immutable. */
     private record Present(
             Map<Path, Resource> byPath,
+            Map<GroupResource, List<Resource>> byStorage,
             Set<GroupVersion> versions,
             List<ResourceDefinition> definitions) {}
 
@@ -59,7 +61,13 @@ public final class ServedResources implements ResourceCatalog {
                 definitions.add(resource.definition());
             }
         }
-        present = new Present(Map.copyOf(byPath), Set.copyOf(versions), List.copyOf(definitions));
+        var byStorage = byPath.values().stream().collect(Collectors.groupingBy(Resource::storage));
+        present =
+                new Present(
+                        Map.copyOf(byPath),
+                        byStorage,
+                        Set.copyOf(versions),
+                        List.copyOf(definitions));
     }
 
     private record Path(GroupVersion version, String plural) {}
@@ -70,6 +78,25 @@ public final class ServedResources implements ResourceCatalog {
 
     public Optional<Resource> find(GroupVersion version, String plural) {
         return Optional.ofNullable(present.byPath().get(new Path(version, plural)));
+    }
+
+    public Optional<Resource> find(ResourceDefinition definition) {
+        return Optional.ofNullable(present.byPath().get(path(definition)));
+    }
+
+    /** The other resources that serve the same stored objects. */
+    public List<Resource> equivalents(ResourceDefinition definition) {
+        var current = present;
+        var own = current.byPath().get(path(definition));
+        return own == null
+                ? List.of()
+                : current.byStorage().get(own.storage()).stream()
+                        .filter(other -> !other.definition().kind().equals(definition.kind()))
+                        .filter(
+                                other ->
+                                        other.definition().custom().isPresent()
+                                                == definition.custom().isPresent())
+                        .toList();
     }
 
     /** Whether it is declared, though it may have no objects of its own: bindings and the like. */

@@ -35,22 +35,23 @@ record Binding(
                 spec.path("paramRef"));
     }
 
-    /** The parameters cannot be given; the message goes on after "failed to configure binding". */
-    static final class ParamsException extends Exception {
+    /** The binding cannot be evaluated. The message follows "failed to configure binding". */
+    static final class ConfigurationException extends Exception {
         private static final long serialVersionUID = 1;
 
-        ParamsException(String message) {
+        ConfigurationException(String message) {
             super(message);
         }
     }
 
     /** The objects with each of which the policy has to be met; none mean that it need not be. */
-    List<ObjectNode> params(ParamKind kind, AdmissionRequest request) throws ParamsException {
+    List<ObjectNode> params(ParamKind kind, AdmissionRequest request)
+            throws ConfigurationException {
         String namespace = namespace(kind, request);
         String name = Fields.text(paramRef, "name");
         var found = name.isEmpty() ? selected(kind, namespace) : named(kind, namespace, name);
         if (found.isEmpty() && Fields.text(paramRef, "parameterNotFoundAction").equals("Deny")) {
-            throw new ParamsException(
+            throw new ConfigurationException(
                     "no params found for policy binding with `Deny` parameterNotFoundAction");
         }
         return found;
@@ -65,18 +66,19 @@ record Binding(
         return kind.list(namespace).stream().filter(selector::selects).toList();
     }
 
-    private String namespace(ParamKind kind, AdmissionRequest request) throws ParamsException {
+    private String namespace(ParamKind kind, AdmissionRequest request)
+            throws ConfigurationException {
         var named = Optional.of(Fields.text(paramRef, "namespace")).filter(one -> !one.isEmpty());
         if (!kind.namespaced()) {
             if (named.isPresent()) {
-                throw new ParamsException(
+                throw new ConfigurationException(
                         "paramRef.namespace must not be provided for a cluster-scoped `paramKind`");
             }
             return "";
         }
         String namespace = named.orElse(request.namespace());
         if (namespace.isEmpty()) {
-            throw new ParamsException(
+            throw new ConfigurationException(
                     "cannot use namespaced paramRef in policy binding that matches cluster-scoped"
                             + " resources");
         }

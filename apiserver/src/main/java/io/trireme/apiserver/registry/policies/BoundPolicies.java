@@ -3,6 +3,8 @@ package io.trireme.apiserver.registry.policies;
 import io.trireme.api.GroupResource;
 import io.trireme.api.cel.AdmissionValues;
 import io.trireme.api.kinds.Fields;
+import io.trireme.api.resource.ResourceDefinition;
+import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.Derived;
 import io.trireme.apiserver.registry.admission.AdmissionRequest;
 import io.trireme.apiserver.registry.admission.SeenWrite;
@@ -16,11 +18,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** The policies of one sort that bindings put in force, and the writes that they are about. */
 final class BoundPolicies<P> implements AutoCloseable {
     private static final String GROUP = "admissionregistration.k8s.io";
+
+    /** Policies never see themselves, so a broken one can always be removed. */
+    private static final Set<String> EXEMPT =
+            Set.of(
+                    "mutatingadmissionpolicies",
+                    "mutatingadmissionpolicybindings",
+                    "validatingadmissionpolicies",
+                    "validatingadmissionpolicybindings");
 
     private final Surroundings around;
     private final ParamKinds kinds;
@@ -36,12 +47,24 @@ final class BoundPolicies<P> implements AutoCloseable {
 
     private record InForce<P>(Policy<P> policy, List<Binding> bindings) {}
 
-    /** What becomes of a write that a policy is about. */
+    /**
+     * The handling of a request that a policy matches. Failures arrive only under failurePolicy
+     * Fail.
+     */
     interface Use<P> {
-        void apply(Policy<P> policy, Binding binding, SeenWrite write, AdmissionValues values);
+        /** Whether an invocation takes place at all. */
+        default boolean wants(Invocation<P> invocation) {
+            return true;
+        }
 
-        /** The policy cannot be held against the write, and lets none pass then. */
-        void fail(Policy<P> policy, Binding binding, String why);
+        void apply(Invocation<P> invocation, SeenWrite write, AdmissionValues values);
+
+        void conditionsFailed(Invocation<P> invocation, String why);
+
+        /**
+         * @param binding empty if the policy itself is at fault
+         */
+        void misconfigured(Policy<P> policy, Optional<Binding> binding, String why);
     }
 
     BoundPolicies(
@@ -77,70 +100,86 @@ final class BoundPolicies<P> implements AutoCloseable {
         return List.copyOf(found);
     }
 
-    /**
-     * Uses each policy that is about a write, with each of its parameters.
-     *
-     * @param again whether only those are meant that want to see the write again
-     */
-    void apply(AdmissionRequest request, boolean again, Use<P> use) {
+    /** Invokes each matching policy through each matching binding, with each of its parameters. */
+    void apply(AdmissionRequest request, Use<P> use) {
+        if (request.resource().group().equals(GROUP)
+                && EXEMPT.contains(request.resource().resource())) {
+            return;
+        }
         for (var one : inForce.present()) {
-            if (!again || one.policy().again()) {
-                for (var binding : one.bindings()) {
-                    apply(one.policy(), binding, request, use);
+            one.policy()
+                    .constraints()
+                    .match(request, around)
+                    .ifPresent(matched -> apply(one, request, matched, use));
+        }
+    }
+
+    private void apply(
+            InForce<P> bound, AdmissionRequest request, ResourceDefinition matched, Use<P> use) {
+        var policy = bound.policy();
+        var kind = policy.paramKind().flatMap(kinds::find);
+        if (policy.paramKind().isPresent() && kind.isEmpty()) {
+            var named = policy.paramKind().get();
+            misconfigured(
+                    policy,
+                    Optional.empty(),
+                    "policy: failed to find resource referenced by paramKind: '%s, Kind=%s'"
+                            .formatted(named.group() + "/" + named.version(), named.kind()),
+                    use);
+            return;
+        }
+        for (var binding : bound.bindings()) {
+            if (binding.constraints().match(request, around).isEmpty()) {
+                continue;
+            }
+            try {
+                for (var param : params(kind, binding, request)) {
+                    var invocation = new Invocation<>(policy, binding, param);
+                    if (use.wants(invocation)) {
+                        invoke(invocation, convert(request, matched), use);
+                    }
                 }
+            } catch (Binding.ConfigurationException e) {
+                misconfigured(policy, Optional.of(binding), "binding: " + e.getMessage(), use);
             }
         }
     }
 
-    private void apply(Policy<P> policy, Binding binding, AdmissionRequest request, Use<P> use) {
-        var version = policy.constraints().version(request, around);
-        if (version.isEmpty() || binding.constraints().version(request, around).isEmpty()) {
-            return;
-        }
-        List<Optional<ObjectNode>> params;
+    private SeenWrite convert(AdmissionRequest request, ResourceDefinition matched)
+            throws Binding.ConfigurationException {
         try {
-            params = params(policy, binding, request);
-        } catch (Binding.ParamsException e) {
-            fail(policy, binding, "failed to configure binding: " + e.getMessage(), use);
-            return;
+            return SeenWrite.of(request, matched, around);
+        } catch (ApiStatusException e) {
+            throw new Binding.ConfigurationException(
+                    "failed to convert object version: " + e.status().message());
         }
-        for (var param : params) {
-            var write = SeenWrite.of(request, version.get());
-            var values = around.values(write).withParams(param);
-            var match = policy.conditions().match(values);
-            if (!match.errors().isEmpty()) {
-                fail(policy, binding, String.join(", ", match.errors()), use);
-            } else if (match.holds()) {
-                use.apply(policy, binding, write, values);
+    }
+
+    private void invoke(Invocation<P> invocation, SeenWrite write, Use<P> use) {
+        var values = around.values(write).withParams(invocation.param());
+        var match = invocation.policy().conditions().match(values);
+        if (match.errors().isEmpty()) {
+            if (match.holds()) {
+                use.apply(invocation, write, values);
             }
+        } else if (!invocation.policy().mayFail()) {
+            use.conditionsFailed(invocation, String.join(", ", match.errors()));
         }
     }
 
-    private static <P> void fail(Policy<P> policy, Binding binding, String why, Use<P> use) {
+    private static <P> void misconfigured(
+            Policy<P> policy, Optional<Binding> binding, String why, Use<P> use) {
         if (!policy.mayFail()) {
-            use.fail(policy, binding, why);
+            use.misconfigured(policy, binding, "failed to configure " + why);
         }
     }
 
-    private List<Optional<ObjectNode>> params(
-            Policy<P> policy, Binding binding, AdmissionRequest request)
-            throws Binding.ParamsException {
-        if (policy.paramKind().isEmpty() || !binding.paramRef().isObject()) {
-            return List.of(Optional.empty());
-        }
-        var named = policy.paramKind().get();
-        var kind =
-                kinds.find(named)
-                        .orElseThrow(
-                                () ->
-                                        new Binding.ParamsException(
-                                                "failed to find resource referenced by paramKind:"
-                                                        + " '"
-                                                        + named.groupVersion()
-                                                        + ", Kind="
-                                                        + named.kind()
-                                                        + "'"));
-        return binding.params(kind, request).stream().map(Optional::of).toList();
+    private static List<Optional<ObjectNode>> params(
+            Optional<ParamKinds.ParamKind> kind, Binding binding, AdmissionRequest request)
+            throws Binding.ConfigurationException {
+        return kind.isEmpty() || !binding.paramRef().isObject()
+                ? List.of(Optional.empty())
+                : binding.params(kind.get(), request).stream().map(Optional::of).toList();
     }
 
     @Override

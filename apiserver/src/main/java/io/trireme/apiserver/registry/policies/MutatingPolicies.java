@@ -9,6 +9,7 @@ import io.trireme.api.patch.JsonPatch.Outcome;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.registry.admission.AdmissionRequest;
+import io.trireme.apiserver.registry.admission.Reinvocation;
 import io.trireme.apiserver.registry.admission.Reviewer;
 import io.trireme.apiserver.registry.admission.SeenWrite;
 import io.trireme.apiserver.registry.admission.Surroundings;
@@ -18,9 +19,11 @@ import java.util.Optional;
 
 /** Lets the MutatingAdmissionPolicies that bindings put in force change objects (KEP-3962). */
 public final class MutatingPolicies implements Reviewer, AutoCloseable {
+    private final Surroundings around;
     private final BoundPolicies<PolicyMutations> policies;
 
     public MutatingPolicies(Surroundings around, ParamKinds kinds) {
+        this.around = around;
         policies =
                 new BoundPolicies<>(
                         around,
@@ -31,41 +34,48 @@ public final class MutatingPolicies implements Reviewer, AutoCloseable {
     }
 
     @Override
-    public boolean change(AdmissionRequest request, boolean again) {
-        if (request.object().isEmpty()) {
-            return false;
+    public void change(AdmissionRequest request, Reinvocation reinvocation) {
+        if (request.object().isPresent()) {
+            policies.apply(request, new Changes(request, reinvocation));
         }
-        var changes = new Changes(request);
-        policies.apply(request, again, changes);
-        return changes.made;
     }
 
-    private static final class Changes implements BoundPolicies.Use<PolicyMutations> {
+    private final class Changes implements BoundPolicies.Use<PolicyMutations> {
         private final AdmissionRequest request;
-        private boolean made;
+        private final Reinvocation reinvocation;
 
-        Changes(AdmissionRequest request) {
+        Changes(AdmissionRequest request, Reinvocation reinvocation) {
             this.request = request;
+            this.reinvocation = reinvocation;
+        }
+
+        /** Unlike a webhook, a policy is reinvoked after its own change too, as in Kubernetes. */
+        @Override
+        public boolean wants(Invocation<PolicyMutations> invocation) {
+            return reinvocation.round() == 0
+                    || (invocation.policy().again() && reinvocation.wasInvoked(invocation.key()));
         }
 
         @Override
         public void apply(
-                Policy<PolicyMutations> policy,
-                Binding binding,
-                SeenWrite write,
-                AdmissionValues values) {
+                Invocation<PolicyMutations> invocation, SeenWrite write, AdmissionValues values) {
+            var policy = invocation.policy();
             for (int i = 0; i < policy.program().size(); i++) {
-                // Anew each time: it is what the mutation before made of it.
-                var seen = SeenWrite.of(request, write.version());
+                // Each mutation sees the result of the previous one.
+                var seen = i == 0 ? write : SeenWrite.of(request, write.matched(), around);
                 var change = policy.program().change(i, values.withObject(seen.object()));
                 try {
-                    made |= make(change, seen);
+                    if (make(change, seen)) {
+                        reinvocation.recordChange();
+                    }
                 } catch (ApiStatusException e) {
                     if (!policy.mayFail()) {
-                        fail(policy, binding, e.status().message());
+                        throw denial(
+                                policy, Optional.of(invocation.binding()), e.status().message());
                     }
                 }
             }
+            reinvocation.recordInvocation(invocation.key());
         }
 
         private static boolean make(Change change, SeenWrite seen) {
@@ -88,12 +98,27 @@ public final class MutatingPolicies implements Reviewer, AutoCloseable {
         }
 
         @Override
-        public void fail(Policy<PolicyMutations> policy, Binding binding, String why) {
-            String message =
-                    "policy '%s' with binding '%s' denied request: %s"
-                            .formatted(policy.name(), binding.name(), why);
+        public void conditionsFailed(Invocation<PolicyMutations> invocation, String why) {
+            throw denial(invocation.policy(), Optional.of(invocation.binding()), why);
+        }
+
+        @Override
+        public void misconfigured(
+                Policy<PolicyMutations> policy, Optional<Binding> binding, String why) {
+            throw denial(policy, binding, why);
+        }
+
+        private ApiStatusException denial(
+                Policy<PolicyMutations> policy, Optional<Binding> binding, String why) {
+            String subject =
+                    binding.map(
+                                    one ->
+                                            "'%s' with binding '%s'"
+                                                    .formatted(policy.name(), one.name()))
+                            .orElse('"' + policy.name() + '"');
+            String message = "policy " + subject + " denied request: " + why;
             var resource = request.resource();
-            throw new ApiStatusException(
+            return new ApiStatusException(
                     new ApiStatus(
                             403,
                             "Invalid",

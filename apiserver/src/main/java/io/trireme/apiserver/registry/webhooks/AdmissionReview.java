@@ -23,13 +23,45 @@ import java.util.Optional;
  */
 record AdmissionReview(String reviewVersion, String uid) {
     private static final String KIND = "AdmissionReview";
+    private static final String JSON_PATCH = "JSONPatch";
 
     /**
      * @param status of a refusal; missing if the webhook does not explain itself
-     * @param patch of the object; empty if it stays as it is
+     * @param patch in Base64; empty if there is none
      */
     record Answer(
-            boolean allowed, JsonNode status, Optional<JsonNode> patch, List<String> warnings) {}
+            boolean allowed,
+            JsonNode status,
+            String patch,
+            String patchType,
+            List<String> warnings,
+            JsonNode auditAnnotations) {
+        /** The operations of the patch. They are read only after a denial has been ruled out. */
+        JsonNode operations() throws WebhookException {
+            if (patch.isEmpty()) {
+                return JsonNodeFactory.instance.arrayNode();
+            }
+            JsonNode operations;
+            try {
+                operations = Json.parse(Base64.getDecoder().decode(patch));
+            } catch (IllegalArgumentException | ApiStatusException e) {
+                throw undecodable(e.getMessage());
+            }
+            if (!operations.isNull()
+                    && !(operations.isArray()
+                            && operations.valueStream().allMatch(JsonNode::isObject))) {
+                throw undecodable("expected a list of operations");
+            }
+            if (!operations.isEmpty() && !patchType.equals(JSON_PATCH)) {
+                throw new WebhookException("unsupported patch type " + GoText.quoted(patchType));
+            }
+            return operations;
+        }
+
+        private static WebhookException undecodable(String why) {
+            return new WebhookException("received undecodable patch in webhook response: " + why);
+        }
+    }
 
     private String apiVersion() {
         return "admission.k8s.io/" + reviewVersion;
@@ -75,23 +107,30 @@ record AdmissionReview(String reviewVersion, String uid) {
         if (!response.isObject()) {
             throw new WebhookException("webhook response was absent");
         }
-        String answered = Fields.text(response, "uid");
-        // Webhooks of v1beta1 did not have to repeat it.
-        if (!answered.equals(uid) && !(answered.isEmpty() && reviewVersion.equals("v1beta1"))) {
+        // Kubernetes checks none of this for v1beta1.
+        boolean strict = reviewVersion.equals("v1");
+        if (strict) {
+            requireUid(Fields.text(response, "uid"));
+            requireKind(review);
+            requirePatchFields(response, mayChange);
+        }
+        return new Answer(
+                Fields.flag(response, "allowed"),
+                response.path("status"),
+                Fields.text(response, "patch"),
+                strict ? Fields.text(response, "patchType") : JSON_PATCH,
+                Fields.strings(response, "warnings"),
+                response.path("auditAnnotations"));
+    }
+
+    private void requireUid(String answered) throws WebhookException {
+        if (!answered.equals(uid)) {
             throw new WebhookException(
                     "expected response.uid="
                             + GoText.quoted(uid)
                             + ", got "
                             + GoText.quoted(answered));
         }
-        if (reviewVersion.equals("v1")) {
-            requireKind(review);
-        }
-        return new Answer(
-                Fields.flag(response, "allowed"),
-                response.path("status"),
-                patch(response, mayChange),
-                Fields.strings(response, "warnings"));
     }
 
     private void requireKind(JsonNode review) throws WebhookException {
@@ -104,33 +143,20 @@ record AdmissionReview(String reviewVersion, String uid) {
         }
     }
 
-    private Optional<JsonNode> patch(JsonNode response, boolean mayChange) throws WebhookException {
-        String patch = Fields.text(response, "patch");
-        String type = Fields.text(response, "patchType");
-        if (!mayChange) {
-            if (!patch.isEmpty() || !type.isEmpty()) {
-                throw new WebhookException(
-                        "validating webhook may not return response."
-                                + (patch.isEmpty() ? "patchType" : "patch"));
-            }
-            return Optional.empty();
-        }
-        if (reviewVersion.equals("v1") && patch.isEmpty() != type.isEmpty()) {
+    private static void requirePatchFields(JsonNode response, boolean mayChange)
+            throws WebhookException {
+        boolean patch = !Fields.empty(response, "patch");
+        boolean type = Fields.has(response, "patchType");
+        if (!mayChange && (patch || type)) {
             throw new WebhookException(
-                    patch.isEmpty()
-                            ? "webhook returned response.patchType but not response.patch"
-                            : "webhook returned response.patch but not response.patchType");
+                    "validating webhook may not return response."
+                            + (patch ? "patch" : "patchType"));
         }
-        if (patch.isEmpty()) {
-            return Optional.empty();
-        }
-        if (!type.isEmpty() && !type.equals("JSONPatch")) {
-            throw new WebhookException("unsupported patch type " + GoText.quoted(type));
-        }
-        try {
-            return Optional.of(Json.parse(Base64.getDecoder().decode(patch)));
-        } catch (IllegalArgumentException | ApiStatusException e) {
-            throw new WebhookException("response.patch cannot be read: " + e.getMessage());
+        if (patch != type) {
+            throw new WebhookException(
+                    patch
+                            ? "webhook returned response.patch but not response.patchType"
+                            : "webhook returned response.patchType but not response.patch");
         }
     }
 }

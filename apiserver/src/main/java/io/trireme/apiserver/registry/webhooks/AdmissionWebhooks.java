@@ -2,7 +2,6 @@ package io.trireme.apiserver.registry.webhooks;
 
 import io.trireme.api.GroupResource;
 import io.trireme.api.codec.Json;
-import io.trireme.api.kinds.Fields;
 import io.trireme.api.patch.JsonPatch;
 import io.trireme.api.patch.JsonPatch.Outcome;
 import io.trireme.api.status.ApiStatus;
@@ -10,6 +9,7 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.GoText;
 import io.trireme.apiserver.Derived;
 import io.trireme.apiserver.registry.admission.AdmissionRequest;
+import io.trireme.apiserver.registry.admission.Reinvocation;
 import io.trireme.apiserver.registry.admission.RequestDocument;
 import io.trireme.apiserver.registry.admission.Reviewer;
 import io.trireme.apiserver.registry.admission.SeenWrite;
@@ -24,7 +24,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -35,29 +34,31 @@ import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 /**
- * Asks webhooks about writes: those that may change objects one after the other, in the order of
- * their configurations' names; the others at the same time. One that gives no answer is passed over
- * if its failure policy is Ignore, else the write fails.
+ * The admission webhooks. Mutating ones are called one after the other, in the order of their
+ * configurations' names; validating ones in parallel. A failed call is skipped if the webhook's
+ * failure policy is Ignore, and fails the request otherwise.
  */
 public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AdmissionWebhooks.class);
+
+    /** Webhooks never see this group, so a broken one can always be removed. */
     private static final String GROUP = "admissionregistration.k8s.io";
 
-    private final Derived<List<Webhook>> changing;
-    private final Derived<List<Webhook>> judging;
+    private final Derived<List<Webhook>> mutating;
+    private final Derived<List<Webhook>> validating;
     private final Surroundings around;
     private final WebhookCalls calls;
     private final Supplier<String> uids;
 
     /**
-     * @param uids names what is asked, so that no answer is taken for another
+     * @param uids identifies each review, so that a response is matched with its request
      */
     public AdmissionWebhooks(Surroundings around, WebhookCalls calls, Supplier<String> uids) {
         this.around = around;
         this.calls = calls;
         this.uids = uids;
-        changing = registered("mutatingwebhookconfigurations");
-        judging = registered("validatingwebhookconfigurations");
+        mutating = registered("mutatingwebhookconfigurations");
+        validating = registered("validatingwebhookconfigurations");
     }
 
     private Derived<List<Webhook>> registered(String plural) {
@@ -67,107 +68,137 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
                 List.of(resource),
                 () ->
                         around.cached().list(resource, "").stream()
-                                .flatMap(one -> Fields.objects(one, "webhooks").stream())
-                                .map(Webhook::of)
+                                .flatMap(one -> Webhook.allOf(one).stream())
                                 .toList());
     }
 
     @Override
-    public boolean change(AdmissionRequest request, boolean again) throws InterruptedException {
-        boolean changed = false;
-        for (var webhook : changing.present()) {
-            if (again && !webhook.again()) {
+    public void change(AdmissionRequest request, Reinvocation reinvocation)
+            throws InterruptedException {
+        var webhooks = mutating.present();
+        for (int index = 0; index < webhooks.size(); index++) {
+            var webhook = webhooks.get(index);
+            var key = List.of(webhook.configuration(), webhook.name());
+            if (reinvocation.round() > 0 && !(webhook.again() && reinvocation.changedAfter(key))) {
                 continue;
             }
             var write = seenBy(webhook, request);
             if (write.isPresent()) {
-                changed |= change(webhook, write.get());
+                if (mutate(
+                        webhook,
+                        write.get(),
+                        WebhookAudit.mutating(webhook, reinvocation.round(), index))) {
+                    reinvocation.recordChange();
+                }
+                reinvocation.recordInvocation(key);
             }
+        }
+    }
+
+    /** Returns whether the object changed. */
+    private boolean mutate(Webhook webhook, SeenWrite write, WebhookAudit audit)
+            throws InterruptedException {
+        boolean changed = false;
+        try {
+            var answer = call(webhook, write, true);
+            audit.responded(answer);
+            answer.warnings().forEach(write.request().warnings()::add);
+            requireAllowed(webhook, answer);
+            var patch = answer.operations();
+            if (!patch.isEmpty()) {
+                changed = applyPatch(webhook, write, patch);
+                audit.patched(patch);
+            }
+        } catch (WebhookException e) {
+            failOpen(webhook, e, audit);
+        } finally {
+            audit.mutated(changed);
         }
         return changed;
     }
 
-    private boolean change(Webhook webhook, SeenWrite write) throws InterruptedException {
-        var answer = ask(webhook, write, write.object().isPresent());
-        answer.ifPresent(one -> one.warnings().forEach(write.request().warnings()::add));
-        answer.flatMap(one -> refusal(webhook, one))
-                .ifPresent(
-                        refusal -> {
-                            throw refusal;
-                        });
-        var patch = answer.flatMap(Answer::patch);
-        return patch.isPresent() && patched(webhook, write, patch.get());
-    }
-
-    private static boolean patched(Webhook webhook, SeenWrite write, JsonNode patch) {
-        return switch (attempt(patch, write.object().orElseThrow())) {
-            case Outcome.Patched(var object) -> write.replace(object);
-            case Outcome.TestFailed(var why) -> throw unusable(webhook, why);
-            case Outcome.Inapplicable(var why) -> throw unusable(webhook, why);
-        };
-    }
-
-    private static Outcome attempt(JsonNode patch, ObjectNode object) {
-        try {
-            return JsonPatch.attempt(patch, object);
-        } catch (ApiStatusException e) {
-            return new Outcome.Inapplicable(e.status().message());
+    private static boolean applyPatch(Webhook webhook, SeenWrite write, JsonNode patch) {
+        String name = GoText.quoted(webhook.name());
+        if (write.object().isEmpty()) {
+            throw internal(
+                    "admission webhook "
+                            + name
+                            + " attempted to modify the object, which is not supported for this operation");
         }
-    }
-
-    private static ApiStatusException unusable(Webhook webhook, String why) {
-        return new ApiStatusException(
-                ApiStatus.internal(
-                        "the patch of webhook "
-                                + GoText.quoted(webhook.name())
-                                + " cannot be applied: "
-                                + why));
+        String problem;
+        try {
+            switch (JsonPatch.attempt(patch, write.object().get())) {
+                case Outcome.Patched(var object) -> {
+                    return write.replace(object);
+                }
+                case Outcome.TestFailed(var why) -> problem = why;
+                case Outcome.Inapplicable(var why) -> problem = why;
+            }
+        } catch (ApiStatusException e) {
+            problem = e.status().message();
+        }
+        throw internal("the patch of webhook " + name + " cannot be applied: " + problem);
     }
 
     @Override
     public void judge(AdmissionRequest request) throws InterruptedException {
-        var asked = new ArrayList<Callable<Verdict>>();
-        for (var webhook : judging.present()) {
-            seenBy(webhook, request).ifPresent(write -> asked.add(() -> verdict(webhook, write)));
+        var tasks = new ArrayList<Callable<Result>>();
+        for (var webhook : validating.present()) {
+            var write = seenBy(webhook, request);
+            if (write.isPresent()) {
+                var audit = WebhookAudit.validating(webhook, tasks.size());
+                tasks.add(() -> validate(webhook, write.get(), audit));
+            }
         }
-        if (asked.isEmpty()) {
+        if (tasks.isEmpty()) {
             return;
         }
-        var verdicts = new ArrayList<Verdict>();
+        var results = new ArrayList<Result>();
         var names = Thread.ofVirtual().name("admission-webhook-", 0).factory();
         try (var threads = Executors.newThreadPerTaskExecutor(names)) {
-            for (var verdict : threads.invokeAll(asked)) {
-                verdicts.add(verdict.get());
+            for (var result : threads.invokeAll(tasks)) {
+                results.add(result.get());
             }
         } catch (ExecutionException e) {
             throw new IllegalStateException("webhook call failed", e.getCause());
         }
-        verdicts.forEach(one -> one.warnings().forEach(request.warnings()::add));
-        for (var verdict : verdicts) {
-            if (verdict.refusal().isPresent()) {
-                throw verdict.refusal().get();
+        results.forEach(one -> one.warnings().forEach(request.warnings()::add));
+        for (var result : results) {
+            if (result.denial().isPresent()) {
+                throw result.denial().get();
             }
         }
     }
 
-    private record Verdict(Optional<ApiStatusException> refusal, List<String> warnings) {}
+    private record Result(Optional<ApiStatusException> denial, List<String> warnings) {}
 
-    private Verdict verdict(Webhook webhook, SeenWrite write) throws InterruptedException {
+    private Result validate(Webhook webhook, SeenWrite write, WebhookAudit audit)
+            throws InterruptedException {
+        List<String> warnings = List.of();
         try {
-            return ask(webhook, write, false)
-                    .map(answer -> new Verdict(refusal(webhook, answer), answer.warnings()))
-                    .orElse(new Verdict(Optional.empty(), List.of()));
+            try {
+                var answer = call(webhook, write, false);
+                audit.responded(answer);
+                warnings = answer.warnings();
+                requireAllowed(webhook, answer);
+            } catch (WebhookException e) {
+                failOpen(webhook, e, audit);
+            }
+            return new Result(Optional.empty(), warnings);
         } catch (ApiStatusException e) {
-            return new Verdict(Optional.of(e), List.of());
+            return new Result(Optional.of(e), warnings);
         }
     }
 
-    /** The write as a webhook is asked about it; empty if it is not. */
+    /** The request in the version that a webhook matches; empty if it does not match. */
     private Optional<SeenWrite> seenBy(Webhook webhook, AdmissionRequest request) {
+        if (request.resource().group().equals(GROUP)) {
+            return Optional.empty();
+        }
         var write =
                 webhook.constraints()
-                        .version(request, around)
-                        .map(version -> SeenWrite.of(request, version));
+                        .match(request, around)
+                        .map(matched -> SeenWrite.of(request, matched, around));
         if (write.isEmpty() || webhook.conditions().isEmpty()) {
             return write;
         }
@@ -175,17 +206,15 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
         if (match.errors().isEmpty() || webhook.mayFail()) {
             return write.filter(_ -> match.holds());
         }
-        throw Failures.forbidden(
-                request.resource(), request.shownName(), joined(match.errors()), List.of());
+        throw request.forbidden(joined(match.errors()));
     }
 
     private static String joined(List<String> errors) {
         return errors.size() == 1 ? errors.getFirst() : "[" + String.join(", ", errors) + "]";
     }
 
-    /** Empty if there is none and none is needed. */
-    private Optional<Answer> ask(Webhook webhook, SeenWrite write, boolean mayChange)
-            throws InterruptedException {
+    private Answer call(Webhook webhook, SeenWrite write, boolean mayChange)
+            throws WebhookException, InterruptedException {
         if (write.request().options().dryRun() && !webhook.harmless()) {
             throw Failures.badRequest(
                     "admission webhook "
@@ -193,48 +222,53 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
                             + " does not support dry run");
         }
         var review = new AdmissionReview(webhook.reviewVersion(), uids.get());
-        var question =
-                review.question(
-                        RequestDocument.of(write.request(), write.version()),
-                        write.object(),
-                        write.before());
+        var question = review.question(RequestDocument.of(write), write.object(), write.before());
         byte[] body;
         try {
-            var address = WebhookAddress.of(webhook.clientConfig());
-            body = calls.post(address, Json.write(question), webhook.limit());
+            body =
+                    calls.post(
+                            WebhookAddress.of(webhook.clientConfig()),
+                            Json.write(question),
+                            webhook.limit());
         } catch (WebhookException | IllegalArgumentException e) {
-            return withoutAnswer(webhook, "failed to call webhook: " + e.getMessage());
+            throw new WebhookException("failed to call webhook: " + e.getMessage());
         }
         try {
-            return Optional.of(review.answer(body, mayChange));
+            return review.answer(body, mayChange);
         } catch (WebhookException e) {
-            return withoutAnswer(webhook, "received invalid webhook response: " + e.getMessage());
+            throw new WebhookException("received invalid webhook response: " + e.getMessage());
         }
     }
 
-    private static Optional<Answer> withoutAnswer(Webhook webhook, String why) {
-        String message = "failed calling webhook " + GoText.quoted(webhook.name()) + ": " + why;
+    /** Continues after a failed call, or throws if the failure policy is Fail. */
+    private static void failOpen(Webhook webhook, WebhookException failure, WebhookAudit audit) {
         if (!webhook.mayFail()) {
-            throw new ApiStatusException(ApiStatus.internal(message));
+            throw internal(
+                    "failed calling webhook "
+                            + GoText.quoted(webhook.name())
+                            + ": "
+                            + failure.getMessage());
         }
+        audit.failedOpen();
         log.atWarn()
                 .addKeyValue("webhook", webhook.name())
-                .addKeyValue("reason", why)
+                .addKeyValue("reason", failure.getMessage())
                 .log("webhook call failed; failing open");
-        return Optional.empty();
     }
 
-    private static Optional<ApiStatusException> refusal(Webhook webhook, Answer answer) {
-        return answer.allowed()
-                ? Optional.empty()
-                : Optional.of(
-                        new ApiStatusException(
-                                WebhookRefusal.status(webhook.name(), answer.status())));
+    private static void requireAllowed(Webhook webhook, Answer answer) {
+        if (!answer.allowed()) {
+            throw new ApiStatusException(WebhookRefusal.status(webhook.name(), answer.status()));
+        }
+    }
+
+    private static ApiStatusException internal(String message) {
+        return new ApiStatusException(ApiStatus.internal(message));
     }
 
     @Override
     public void close() {
-        changing.close();
-        judging.close();
+        mutating.close();
+        validating.close();
     }
 }

@@ -13,6 +13,7 @@ import java.util.Set;
 /**
  * A webhook as it is registered.
  *
+ * @param configuration the name of the object that registers it
  * @param clientConfig where it is reached
  * @param mayFail whether a write goes on without its answer
  * @param harmless whether it may be asked about a dry run
@@ -20,6 +21,7 @@ import java.util.Set;
  * @param reviewVersion of the AdmissionReview that it understands
  */
 record Webhook(
+        String configuration,
         String name,
         MatchConstraints constraints,
         MatchConditions conditions,
@@ -32,8 +34,16 @@ record Webhook(
     private static final Set<String> HARMLESS = Set.of("None", "NoneOnDryRun");
     private static final List<String> REVIEWS = List.of("v1", "v1beta1");
 
-    static Webhook of(JsonNode webhook) {
+    static List<Webhook> allOf(JsonNode configuration) {
+        String name = Fields.text(configuration, "metadata", "name");
+        return Fields.objects(configuration, "webhooks").stream()
+                .map(one -> of(name, one))
+                .toList();
+    }
+
+    private static Webhook of(String configuration, JsonNode webhook) {
         return new Webhook(
+                configuration,
                 Fields.text(webhook, "name"),
                 MatchConstraints.ofWebhook(webhook),
                 MatchConditions.of(webhook, false),

@@ -2,6 +2,7 @@ package io.trireme.apiserver.registry.write;
 
 import io.trireme.api.codec.Json;
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.apiserver.AuditAnnotations;
 import io.trireme.apiserver.registry.cache.BodyInStore;
 import io.trireme.apiserver.registry.cache.BodyWithFallback;
 import io.trireme.apiserver.registry.cache.StoredJson;
@@ -39,9 +40,14 @@ public final class CollectionDeletion {
     public void delete(WriteContext whole, DeleteOptions options, List<StoredObject> objects)
             throws InterruptedException {
         var refused = new AtomicBoolean();
+        var annotations = AuditAnnotations.current();
         List<Callable<Void>> deletes =
                 objects.stream()
-                        .<Callable<Void>>map(one -> () -> delete(whole, options, one, refused))
+                        .<Callable<Void>>map(
+                                one ->
+                                        () ->
+                                                annotations.collect(
+                                                        () -> delete(whole, options, one, refused)))
                         .toList();
         var factory = Thread.ofVirtual().name("delete-collection-", 0).factory();
         try (var threads = Executors.newFixedThreadPool(AT_ONCE, factory)) {

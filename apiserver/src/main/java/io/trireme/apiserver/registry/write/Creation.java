@@ -69,13 +69,14 @@ public final class Creation {
         var resource = context.resource();
         requireCreatable(context, object);
         requireNamespace(context, object);
-        String generateName = ObjectMeta.text(object, "generateName");
-        boolean generated = ObjectMeta.name(object).isEmpty() && !generateName.isEmpty();
+
         var asked = context.withName(ObjectMeta.name(object));
         if (admission.admit(
                 asked.admission(Operation.CREATE, Optional.of(object), Optional.empty()))) {
             requireNamespace(context, object);
         }
+        String generateName = ObjectMeta.text(object, "generateName");
+        boolean generated = ObjectMeta.name(object).isEmpty() && !generateName.isEmpty();
         guard.check(context, object, Optional.empty());
         boolean versioned = namesVersion(object);
         fillSystemFields(context, object);

@@ -1,11 +1,11 @@
 package io.trireme.apiserver.registry.write;
 
-import io.trireme.api.GroupVersionKind;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.KindRules;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.status.Verdict;
 import io.trireme.apiserver.registry.admission.AdmissionChain;
+import io.trireme.apiserver.registry.admission.AdmissionRequest;
 import io.trireme.apiserver.registry.admission.AdmissionRequest.Operation;
 import io.trireme.apiserver.registry.object.Attached;
 import io.trireme.apiserver.registry.object.Failures;
@@ -97,22 +97,18 @@ public final class Updating {
         return attempts.run(context, look -> plan(context, kind, change, look));
     }
 
-    /** Lets policies judge what is to be done with an object, such as a Binding. */
-    public void review(
-            WriteContext context, Operation operation, GroupVersionKind kind, ObjectNode part)
-            throws InterruptedException {
-        admission.review(context.admission(operation, kind, part, Optional.empty()));
+    /**
+     * Runs mutating admission on an object that is never stored, such as a Binding.
+     *
+     * @return whether a policy or webhook changed it
+     */
+    public boolean admit(AdmissionRequest part) throws InterruptedException {
+        return admission.admit(part);
     }
 
-    /**
-     * As above, of a part that is there already.
-     *
-     * @param before the part as it is
-     */
-    public void reviewUpdate(
-            WriteContext context, GroupVersionKind kind, ObjectNode part, ObjectNode before)
-            throws InterruptedException {
-        admission.review(context.admission(Operation.UPDATE, kind, part, Optional.of(before)));
+    /** Runs validating admission on it, after {@link #admit} and the caller's own checks. */
+    public void validate(AdmissionRequest part) throws InterruptedException {
+        admission.judge(part);
     }
 
     private Step<Updated> plan(WriteContext context, Kind kind, Change change, StoredObject live)

@@ -3,6 +3,8 @@ package io.trireme.apiserver.registry.write;
 import io.trireme.api.GroupVersionKind;
 import io.trireme.api.apply.ObjectVersions;
 import io.trireme.api.codec.ObjectDecoder;
+import io.trireme.api.resource.ResourceDefinition;
+import io.trireme.api.schema.SchemaCatalog;
 import io.trireme.apiserver.FieldManager;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.registry.admission.AdmissionRequest;
@@ -16,7 +18,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
 /**
  * What a write is about and who makes it.
@@ -69,6 +70,11 @@ public record WriteContext(
                 resource, namespace, name, subresource, user, options, manager, fence, warnings);
     }
 
+    public WriteContext withSubresource(String subresource) {
+        return new WriteContext(
+                resource, namespace, name, subresource, user, options, manager, fence, warnings);
+    }
+
     public WriteContext withOptions(WriteOptions options) {
         return new WriteContext(
                 resource, namespace, name, subresource, user, options, manager, fence, warnings);
@@ -86,6 +92,7 @@ public record WriteContext(
                 new Target(
                         definition,
                         definition.kind(),
+                        definition.schema(),
                         resource.view().versions(),
                         this::read,
                         namespace,
@@ -94,7 +101,7 @@ public record WriteContext(
                 object,
                 before,
                 user,
-                options,
+                options.forAdmission(operation),
                 warnings,
                 !user.equals(SERVER) && !PARTS.contains(subresource));
     }
@@ -108,29 +115,41 @@ public record WriteContext(
     /**
      * As {@link #admission}, of something that is done with an object.
      *
+     * @param definition of the resource in the request's path
      * @param part such as a Binding
      */
-    AdmissionRequest admission(
+    public AdmissionRequest admission(
             Operation operation,
+            ResourceDefinition definition,
             GroupVersionKind kind,
             ObjectNode part,
             Optional<ObjectNode> before) {
+        // Connection options have no schema.
+        var schema = SchemaCatalog.builtIn().findKind(kind);
         return new AdmissionRequest(
                 operation,
                 new Target(
-                        resource.definition(),
+                        definition,
                         kind,
+                        schema.orElse(definition.schema()),
                         ObjectVersions.ALIKE,
-                        UnaryOperator.identity(),
+                        changed ->
+                                schema.map(one -> ObjectDecoder.conform(changed, one).object())
+                                        .orElse(changed),
                         namespace,
                         name,
                         subresource),
                 Optional.of(part),
                 before,
                 user,
-                options,
+                options.forAdmission(operation),
                 warnings,
                 true);
+    }
+
+    /** As above, for a new part of this resource. */
+    public AdmissionRequest admission(Operation operation, GroupVersionKind kind, ObjectNode part) {
+        return admission(operation, resource.definition(), kind, part, Optional.empty());
     }
 
     /** Whether the server writes of its own accord. */

@@ -65,12 +65,17 @@ public record WriteOptions(
         return new WriteOptions(kind, dryRun, fieldManager, fieldValidation, force);
     }
 
+    /** Admission sees a patch as the create or update that it results in. */
+    WriteOptions forAdmission(AdmissionRequest.Operation operation) {
+        String seen =
+                operation == AdmissionRequest.Operation.CREATE ? "CreateOptions" : "UpdateOptions";
+        return new WriteOptions(seen, dryRun, fieldManager, fieldValidation, false);
+    }
+
     @Override
     public ObjectNode tree() {
         var tree = tree(kind, dryRun);
-        if (force) {
-            tree.put("force", true);
-        }
+
         if (!fieldManager.isEmpty()) {
             tree.put("fieldManager", fieldManager);
         }
