@@ -23,6 +23,7 @@ import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.RunningPods;
 import io.trireme.node.kubelet.logs.LogRotator;
 import io.trireme.node.kubelet.server.KeyMaterial;
+import io.trireme.node.kubelet.server.KubeletReports;
 import io.trireme.node.kubelet.server.KubeletServer;
 import io.trireme.node.kubelet.server.KubeletServerConfig;
 
@@ -108,7 +109,9 @@ final class KubeletFixture implements AutoCloseable, RunningPods {
                         new InetSocketAddress(loopback, 0),
                         Files.readAllBytes(node.ca()),
                         () -> Optional.of(serving));
-        server = own(KubeletServer.open(config, context, containerd.runtime(), this, List::of));
+        // The tests ask for neither statistics nor the configuration.
+        var reports = new KubeletReports(null, List::of, null, null);
+        server = own(KubeletServer.open(config, context, containerd.runtime(), this, reports));
         own(LogRotator.open(containerd.runtime(), InstantSource.system(), Duration.ofMillis(300)));
 
         var admin = client(adminTls());

@@ -17,6 +17,7 @@ import io.trireme.node.dns.ClusterDnsConfig;
 import io.trireme.node.kubelet.Kubelet;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.logs.LogRotator;
+import io.trireme.node.kubelet.server.KubeletReports;
 import io.trireme.node.kubelet.server.KubeletServer;
 import io.trireme.node.kubelet.server.KubeletServerConfig;
 import io.trireme.node.network.PodNetwork;
@@ -170,7 +171,11 @@ public final class Agent implements AutoCloseable {
                             node,
                             runtime,
                             kubelet,
-                            kubelet::healthProblems));
+                            new KubeletReports(
+                                    kubeletConfig,
+                                    kubelet::healthProblems,
+                                    kubelet.statistics(),
+                                    kubelet.probeMetrics())));
         } catch (ServerStartException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -2,16 +2,19 @@ package io.trireme.node.kubelet;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
+import io.trireme.node.kubelet.stats.NodeStatistics;
 import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.status.NodeStatusReporter;
 import io.trireme.node.kubelet.worker.PodWorkers;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,11 +24,17 @@ public final class Kubelet implements RunningPods, AutoCloseable {
     private final RuntimeMonitor monitor;
     private final PodWorkers workers;
     private final NodeStatusReporter reporter;
+    private final NodeStatistics statistics;
 
-    private Kubelet(RuntimeMonitor monitor, PodWorkers workers, NodeStatusReporter reporter) {
+    private Kubelet(
+            RuntimeMonitor monitor,
+            PodWorkers workers,
+            NodeStatusReporter reporter,
+            NodeStatistics statistics) {
         this.monitor = monitor;
         this.workers = workers;
         this.reporter = reporter;
+        this.statistics = statistics;
     }
 
     /** Returns at once. Pods are synced as soon as the API server and the runtime respond. */
@@ -39,16 +48,35 @@ public final class Kubelet implements RunningPods, AutoCloseable {
                                 InformerOptions.fields("metadata.name=" + context.nodeName()));
         var monitor = new RuntimeMonitor(runtime, context.metrics());
         var workers = new PodWorkers(config, context, runtime, monitor, node, machine.capacity());
+        var statistics =
+                new NodeStatistics(
+                        new NodeStatistics.Sources(
+                                context.nodeName(),
+                                Path.of("/"),
+                                config.rootDirectory(),
+                                runtime,
+                                workers::pods,
+                                workers.directories()),
+                        context.clock(),
+                        System::nanoTime);
         var reporter = new NodeStatusReporter(config, context, runtime, monitor, node, machine);
         monitor.start(workers::runtimeChanged, reporter::wake);
         workers.start();
         reporter.start();
-        return new Kubelet(monitor, workers, reporter);
+        return new Kubelet(monitor, workers, reporter, statistics);
     }
 
     /** The reasons for which the node cannot run pods; empty when it is healthy. */
     public List<String> healthProblems() {
         return monitor.health().runtimeProblem().stream().toList();
+    }
+
+    public NodeStatistics statistics() {
+        return statistics;
+    }
+
+    public MetricSource probeMetrics() {
+        return workers.probeMetrics();
     }
 
     @Override
@@ -74,6 +102,7 @@ public final class Kubelet implements RunningPods, AutoCloseable {
     @Override
     public void close() {
         reporter.close();
+        statistics.close();
         workers.close();
         monitor.close();
     }

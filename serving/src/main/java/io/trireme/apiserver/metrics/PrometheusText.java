@@ -3,6 +3,7 @@ package io.trireme.apiserver.metrics;
 import com.codahale.metrics.MetricRegistry;
 
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.List;
 
 /** Writes Prometheus' text exposition format, version 0.0.4. */
@@ -26,6 +27,13 @@ public final class PrometheusText {
         return text.out.toString();
     }
 
+    /** The metrics of one source alone. */
+    public static String of(MetricSource source) {
+        var text = new PrometheusText();
+        source.print(text);
+        return text.out.toString();
+    }
+
     /** Begins a metric; its samples follow. */
     public void head(String name, String help, String type) {
         if (!help.isEmpty()) {
@@ -37,6 +45,13 @@ public final class PrometheusText {
     /** One value; as many label values as labels. */
     public void sample(String name, List<String> labels, List<String> values, double value) {
         sample(name, labels, values, "", "", value);
+    }
+
+    /** One value with the time at which it was measured. */
+    public void sample(
+            String name, List<String> labels, List<String> values, double value, Instant time) {
+        sample(name, labels, values, value);
+        out.insert(out.length() - 1, " " + time.toEpochMilli());
     }
 
     private void sample(

@@ -33,11 +33,16 @@ public final class Checks {
     private final ContainerRuntime runtime;
     private final EventLoopGroup eventLoops;
     private final HttpGet http;
+    private final ProbeMetrics metrics = new ProbeMetrics();
 
     public Checks(ContainerRuntime runtime, EventLoopGroup eventLoops) {
         this.runtime = runtime;
         this.eventLoops = eventLoops;
         this.http = new HttpGet(eventLoops);
+    }
+
+    public ProbeMetrics metrics() {
+        return metrics;
     }
 
     CheckResult probe(Probe probe, CheckTarget target) throws InterruptedException {

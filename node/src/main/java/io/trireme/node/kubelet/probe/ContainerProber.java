@@ -30,6 +30,7 @@ public final class ContainerProber implements AutoCloseable {
     private volatile boolean ready;
     private volatile Optional<ProbeKind> failed = Optional.empty();
     private volatile boolean terminating;
+    private volatile boolean closed;
 
     public ContainerProber(
             Parts parts, Pod pod, String fieldPath, CheckTarget target, Deadline startedAt) {
@@ -88,12 +89,20 @@ public final class ContainerProber implements AutoCloseable {
                 Thread.sleep(quickRetries.pause());
                 continue;
             }
+            count(kind, result, period.minus(next.left()));
             report(kind, result);
             Optional<Boolean> healthy = streak.add(result.outcome());
             if (healthy.isPresent() && !apply(kind, healthy.get())) {
                 return;
             }
             Thread.sleep(next.left());
+        }
+    }
+
+    private void count(ProbeKind kind, CheckResult result, Duration took) {
+        parts.checks().metrics().record(pod, target, kind, result, took);
+        if (closed) {
+            parts.checks().metrics().remove(target.containerId());
         }
     }
 
@@ -131,6 +140,8 @@ public final class ContainerProber implements AutoCloseable {
 
     @Override
     public void close() {
+        closed = true;
         tasks.close();
+        parts.checks().metrics().remove(target.containerId());
     }
 }

@@ -12,9 +12,9 @@ enum Endpoint {
     EXEC("exec", "proxy"),
     ATTACH("attach", "proxy"),
     PORT_FORWARD("portForward", "proxy"),
-    // Not served, but authorized as in Kubernetes, so that a permitted caller gets 404, not 403.
     CONFIGZ("configz", "configz", "proxy"),
     STATS("stats", "stats"),
+    // Not served, but authorized as in Kubernetes, so that a permitted caller gets 404, not 403.
     NODE_LOGS("logs", "log"),
     OTHER("other", "proxy");
 

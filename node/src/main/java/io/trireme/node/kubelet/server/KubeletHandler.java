@@ -18,6 +18,7 @@ record KubeletHandler(
         Authorizer authorizer,
         RunningPods pods,
         StatusEndpoints status,
+        StatsEndpoints stats,
         LogsEndpoint logs,
         StreamEndpoints streams)
         implements RequestHandler {
@@ -58,19 +59,22 @@ record KubeletHandler(
         boolean needsPods =
                 endpoint == Endpoint.PODS
                         || endpoint == Endpoint.CONTAINER_LOGS
+                        || endpoint == Endpoint.STATS
                         || endpoint.upgrades();
         if (needsPods && !pods.awaitSynced(SYNC_TIMEOUT)) {
             throw Rejections.of(503, "the kubelet is starting and has not synced its pods yet");
         }
         return switch (endpoint) {
             case PODS -> parameters.isEmpty() ? status.pods() : TextReply.pageNotFound();
-            case METRICS -> parameters.isEmpty() ? status.metrics() : TextReply.pageNotFound();
+            case METRICS -> parameters.isEmpty() ? status.metrics() : stats.metrics(parameters);
+            case STATS -> stats.stats(request, parameters);
+            case CONFIGZ -> parameters.isEmpty() ? stats.configz() : TextReply.pageNotFound();
             case HEALTHZ -> status.health(request);
             case CONTAINER_LOGS -> logs.reply(request, parameters);
             case EXEC -> streams.exec(request, parameters);
             case ATTACH -> streams.attach(request, parameters);
             case PORT_FORWARD -> streams.portForward(request, parameters);
-            case CONFIGZ, STATS, NODE_LOGS, OTHER -> TextReply.pageNotFound();
+            case NODE_LOGS, OTHER -> TextReply.pageNotFound();
         };
     }
 }

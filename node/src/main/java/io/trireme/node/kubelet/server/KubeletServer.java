@@ -12,8 +12,6 @@ import io.trireme.serving.http.PlainTextFailures;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
-import java.util.function.Supplier;
 
 /** The kubelet's HTTPS server. */
 public final class KubeletServer implements AutoCloseable {
@@ -31,7 +29,6 @@ public final class KubeletServer implements AutoCloseable {
     /**
      * Starts to listen. Connections are closed until there is a serving certificate.
      *
-     * @param healthProblems what {@code /healthz} reports; empty when healthy
      * @throws ServerStartException the address is taken
      * @throws IllegalArgumentException the client CA cannot be read
      */
@@ -40,7 +37,7 @@ public final class KubeletServer implements AutoCloseable {
             NodeContext node,
             ContainerRuntime runtime,
             RunningPods pods,
-            Supplier<List<String>> healthProblems) {
+            KubeletReports reports) {
         var clientCas = Pem.certificates(config.clientCaPem());
         var reviews = new ApiReviews(node.client());
         var handler =
@@ -52,7 +49,8 @@ public final class KubeletServer implements AutoCloseable {
                                 System::nanoTime),
                         new Authorizer(node.nodeName(), reviews, System::nanoTime),
                         pods,
-                        new StatusEndpoints(pods, healthProblems, node.metrics()),
+                        new StatusEndpoints(pods, reports.healthProblems(), node.metrics()),
+                        new StatsEndpoints(reports),
                         new LogsEndpoint(pods, runtime, node.clock()),
                         new StreamEndpoints(pods, runtime));
         var listener =

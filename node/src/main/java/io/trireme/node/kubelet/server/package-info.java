@@ -1,5 +1,6 @@
 /**
- * The kubelet's HTTPS server: pods, health, metrics, container logs, exec, attach and port-forward.
+ * The kubelet's HTTPS server: pods, health, metrics, statistics, container logs, exec, attach and
+ * port-forward.
  *
  * <p>Every request is authenticated and authorized before it is routed. Each runs on a virtual
  * thread, and a stream has a second one for the client's direction. Streams are copied in bounded

@@ -8,7 +8,8 @@ public interface SummaryProvider {
     /**
      * Reads the current usage. CPU, memory and the free space of file systems are fresh; the sizes
      * of directories (volumes, logs, writable layers) can be a minute old. What cannot be measured
-     * is left out: without the container runtime there are no containers and no image file system.
+     * is left out: without the container runtime there are no writable layers and no image file
+     * system.
      *
      * @throws IOException if the node's own usage cannot be read
      */

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.trireme.api.pod.Amounts;
+import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
@@ -20,6 +21,7 @@ import io.trireme.node.kubelet.probe.Checks;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
 import io.trireme.node.kubelet.runtime.OrphanPods;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
+import io.trireme.node.kubelet.stats.PodDirectories;
 import io.trireme.node.kubelet.volume.VolumeManager;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
@@ -114,6 +116,14 @@ public final class PodWorkers implements AutoCloseable {
             }
         }
         return synced;
+    }
+
+    public MetricSource probeMetrics() {
+        return parts.checks().metrics();
+    }
+
+    public PodDirectories directories() {
+        return new WorkerDirectories(parts);
     }
 
     public List<Pod> pods() {

@@ -3,6 +3,7 @@ package io.trireme.node.kubelet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -28,7 +29,9 @@ import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -38,6 +41,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -62,6 +66,7 @@ final class KubeletServerIT {
     private final Reviewer reviewer = new Reviewer();
     private final EventLoopGroup eventLoops =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private FakeMachine machine;
     private KubeletServer server;
 
     /** An API server that knows the token "good", and lets the group "readers" get anything. */
@@ -125,7 +130,8 @@ final class KubeletServerIT {
     }
 
     @BeforeEach
-    void open() {
+    void open(@TempDir Path root) throws IOException {
+        machine = new FakeMachine(root, FakeMachine.Layout.V2, problems);
         var loopback = InetAddress.getLoopbackAddress();
         var config =
                 new KubeletServerConfig(
@@ -144,12 +150,13 @@ final class KubeletServerIT {
                         InstantSource.system(),
                         new SecureRandom(),
                         new MetricRegistry());
-        server = KubeletServer.open(config, node, null, new OnePod(), () -> problems);
+        server = KubeletServer.open(config, node, null, new OnePod(), machine.reports);
     }
 
     @AfterEach
     void close() throws InterruptedException {
         server.close();
+        machine.close();
         assertFalse(eventLoops.isShuttingDown(), "the event loops are the agent's");
         eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
     }
@@ -278,7 +285,26 @@ final class KubeletServerIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/", "/metrics/../pods", "/containerLogs/default/web", "/configz"})
+    @CsvSource({
+        "/stats/summary, stats, \"nodeName\":\"n1\"",
+        "/metrics/resource, metrics, node_cpu_usage_seconds_total 10",
+        "/metrics/cadvisor, metrics, machine_cpu_cores 2",
+        "/metrics/probes, metrics, TYPE prober_probe_total counter",
+        "/configz, configz proxy, \"maxPods\":110"
+    })
+    void reportsNeedTheirSubresource(String path, String subresources, String content)
+            throws Exception {
+        String allowed = getAsReader(path);
+        assertTrue(allowed.startsWith("200 ") && allowed.contains(content), allowed);
+        assertEquals(
+                "403 Forbidden (user=eve, verb=get, resource=nodes, subresource(s)=[%s])"
+                        .formatted(subresources),
+                get(pki.clientTls(pki.client("CN=eve")), path, ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"/", "/metrics/../pods", "/containerLogs/default/web", "/stats", "/logs"})
     void otherPathsAreNotFound(String path) throws Exception {
         assertEquals("404 404 page not found\n", getAsReader(path));
     }

@@ -1,0 +1,16 @@
+package io.trireme.node.kubelet.stats;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
+
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The places of a pod's files on the node. */
+public interface PodDirectories {
+    /** The directory that has one subdirectory of logs per container. */
+    Path logs(Pod pod);
+
+    /** The directory of an emptyDir, or of a volume whose contents the kubelet writes. */
+    Optional<Path> findVolume(Pod pod, Volume volume);
+}
