@@ -41,6 +41,7 @@ final class ControllerAccounts {
                     entry(
                             "legacy-serviceaccount-token-cleaner-controller",
                             "legacy-service-account-token-cleaner"),
+                    entry("local-volume-provisioner-controller", "local-volume-provisioner"),
                     entry("namespace-controller", "namespace-controller"),
                     entry("node-ipam-controller", "node-controller"),
                     entry("node-lifecycle-controller", "node-controller"),

@@ -10,6 +10,7 @@ import io.trireme.controllers.accounttoken.LegacyTokenLoop;
 import io.trireme.controllers.accounttoken.TokenSecretLoop;
 import io.trireme.controllers.accounttoken.TokenSecrets;
 import io.trireme.controllers.admissionpolicystatus.AdmissionPolicyStatusLoop;
+import io.trireme.controllers.attachdetach.AttachDetachLoop;
 import io.trireme.controllers.bootstraptoken.ClusterInfoLoop;
 import io.trireme.controllers.bootstraptoken.ExpiredTokenLoop;
 import io.trireme.controllers.cache.ClusterCaches;
@@ -30,6 +31,7 @@ import io.trireme.controllers.garbagecollector.GarbageCollectorLoop;
 import io.trireme.controllers.horizontalpodautoscaler.HorizontalPodAutoscalerLoop;
 import io.trireme.controllers.job.JobLoop;
 import io.trireme.controllers.loadbalancer.LoadBalancerLoop;
+import io.trireme.controllers.localvolume.LocalProvisionerLoop;
 import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.TerminatingNamespaces;
 import io.trireme.controllers.namespace.NamespaceLoop;
@@ -207,6 +209,14 @@ final class Controllers {
                             p ->
                                     EphemeralVolumeLoop.of(
                                             p.caches(), p.informers(), p.workers(), p.metrics())),
+                    new Entry(
+                            AttachDetachLoop.NAME,
+                            p ->
+                                    AttachDetachLoop.of(
+                                            p.caches(), p.informers(), p.workers(), p.metrics())),
+                    new Entry(
+                            LocalProvisionerLoop.NAME,
+                            p -> LocalProvisionerLoop.of(p.caches(), p.informers(), p.metrics())),
                     new Entry(
                             NodeLifecycleLoop.NAME,
                             p ->

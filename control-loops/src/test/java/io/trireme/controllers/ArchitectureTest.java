@@ -96,6 +96,8 @@ class ArchitectureTest {
                             ROOT + ".certificates",
                             ROOT + ".accounttoken",
                             ROOT + ".bootstraptoken",
+                            ROOT + ".attachdetach",
+                            ROOT + ".localvolume",
                             ROOT + ".volumebinding",
                             ROOT + ".volumeprotection",
                             ROOT + ".ephemeralvolume");

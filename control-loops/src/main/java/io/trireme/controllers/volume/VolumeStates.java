@@ -5,12 +5,14 @@ import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.trireme.client.ObjectKey;
 
 import java.math.BigDecimal;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What volumes and claims say of themselves and of each other. */
 public final class VolumeStates {
@@ -29,6 +31,12 @@ public final class VolumeStates {
     /** On either: the older form of the field {@code storageClassName}. */
     private static final String CLASS = "volume.beta.kubernetes.io/storage-class";
 
+    /** On a class: claims that name no class get it. */
+    public static final String DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
+
+    private static final String DEFAULT_CLASS_BETA =
+            "storageclass.beta.kubernetes.io/is-default-class";
+
     private static final String STORAGE = "storage";
 
     private VolumeStates() {}
@@ -40,6 +48,11 @@ public final class VolumeStates {
 
     public static boolean has(HasMetadata object, String annotation) {
         return annotation(object, annotation).isPresent();
+    }
+
+    public static boolean isDefault(StorageClass storageClass) {
+        return Stream.of(DEFAULT_CLASS, DEFAULT_CLASS_BETA)
+                .anyMatch(name -> annotation(storageClass, name).equals(Optional.of("true")));
     }
 
     public static String phase(PersistentVolume volume) {

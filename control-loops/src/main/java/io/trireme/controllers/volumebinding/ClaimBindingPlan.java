@@ -29,11 +29,6 @@ record ClaimBindingPlan(
         Collection<PersistentVolume> volumes,
         Collection<StorageClass> classes,
         Collection<Pod> pods) {
-    private static final List<String> DEFAULT_CLASS =
-            List.of(
-                    "storageclass.kubernetes.io/is-default-class",
-                    "storageclass.beta.kubernetes.io/is-default-class");
-
     ClaimStep next(PersistentVolumeClaim claim) {
         if (VolumeStates.has(claim, VolumeStates.BIND_COMPLETED)) {
             return bound(claim);
@@ -185,19 +180,10 @@ record ClaimBindingPlan(
         return classes.stream().filter(one -> one.getMetadata().getName().equals(name)).findFirst();
     }
 
-    static boolean isDefault(StorageClass one) {
-        return DEFAULT_CLASS.stream()
-                .anyMatch(
-                        name ->
-                                VolumeStates.annotation(one, name)
-                                        .filter("true"::equals)
-                                        .isPresent());
-    }
-
     /** Of several the newest counts, of equally old ones the first by name. */
     private Optional<StorageClass> defaultClass() {
         return classes.stream()
-                .filter(ClaimBindingPlan::isDefault)
+                .filter(VolumeStates::isDefault)
                 .min(
                         Comparator.comparing(
                                         (StorageClass one) ->

@@ -110,7 +110,7 @@ public final class VolumeBindingLoop {
     private static void wakeClaims(VolumeCaches caches, WorkQueue<Key> queue, StorageClass one) {
         caches.waitingFor(one.getMetadata().getName())
                 .forEach(claim -> queue.add(Key.Claim.of(claim)));
-        if (ClaimBindingPlan.isDefault(one)) {
+        if (VolumeStates.isDefault(one)) {
             caches.waitingFor("").forEach(claim -> queue.add(Key.Claim.of(claim)));
         }
     }

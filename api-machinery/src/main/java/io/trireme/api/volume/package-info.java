@@ -1,0 +1,2 @@
+/** The names and annotations by which controllers and nodes agree on volumes. Pure. */
+package io.trireme.api.volume;
