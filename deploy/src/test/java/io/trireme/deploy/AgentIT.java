@@ -114,6 +114,7 @@ final class AgentIT {
                         110,
                         10250),
                 data.resolve("cni"),
+                data.resolve("volumes"),
                 new AgentConfig.DnsSettings(Optional.empty(), "cluster.local", Optional.empty()),
                 EnumSet.allOf(AgentConfig.Part.class));
     }

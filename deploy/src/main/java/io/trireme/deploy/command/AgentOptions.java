@@ -129,6 +129,12 @@ final class AgentOptions {
     private Path podLogsDirectory = Path.of("/var/log/pods");
 
     @Option(
+            names = "--local-volumes-dir",
+            paramLabel = "DIR",
+            description = "for the volumes of the StorageClass local" + DEFAULT)
+    private Path localVolumesDirectory = Path.of("/var/lib/trireme-volumes");
+
+    @Option(
             names = "--cluster-dns",
             paramLabel = "IP",
             description = "the pods' name server (default: the tenth address of the Service range)")
@@ -175,6 +181,7 @@ final class AgentOptions {
                         maxPods,
                         port),
                 cniConfigDirectory.toAbsolutePath(),
+                localVolumesDirectory,
                 new AgentConfig.DnsSettings(
                         Optional.ofNullable(clusterDns).map(text -> address("--cluster-dns", text)),
                         clusterDomain,

@@ -20,6 +20,7 @@ import io.trireme.node.kubelet.logs.LogRotator;
 import io.trireme.node.kubelet.server.KubeletReports;
 import io.trireme.node.kubelet.server.KubeletServer;
 import io.trireme.node.kubelet.server.KubeletServerConfig;
+import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
 import io.trireme.node.proxy.ServiceProxy;
@@ -162,6 +163,11 @@ public final class Agent implements AutoCloseable {
                         settings.port());
         var kubelet = add(Kubelet.open(kubeletConfig, node, runtime));
         add(LogRotator.open(runtime));
+        add(
+                LocalVolumeDirectories.open(
+                        config.localVolumesDirectory(),
+                        kubeletConfig.rootDirectory().resolve("pods"),
+                        node));
         var certificate = add(ServingCertificate.open(node, directory, cluster.servers()));
         var bind = new InetSocketAddress(config.nodeAddress(), settings.port());
         try {

@@ -19,6 +19,7 @@ import java.util.function.Function;
  *
  * @param dataDirectory holds the node's credentials and its pods' volumes
  * @param nodeAddress the node's InternalIP
+ * @param localVolumesDirectory holds the volumes of the built-in local provisioner
  */
 public record AgentConfig(
         JoinConfig join,
@@ -27,6 +28,7 @@ public record AgentConfig(
         InetAddress nodeAddress,
         KubeletSettings kubelet,
         Path cniConfigDirectory,
+        Path localVolumesDirectory,
         DnsSettings dns,
         Set<Part> disabled) {
 
@@ -88,6 +90,7 @@ public record AgentConfig(
         require("node name", nodeName, Names::dns1123Subdomain);
         // The container runtime resolves the paths of volumes from another working directory.
         dataDirectory = dataDirectory.toAbsolutePath().normalize();
+        localVolumesDirectory = localVolumesDirectory.toAbsolutePath().normalize();
         disabled = Set.copyOf(disabled);
     }
 

@@ -8,6 +8,7 @@ import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.GrpcContainerRuntime;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.pod.RuntimeLabels;
+import io.trireme.node.kubelet.volume.VolumeManager;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.network.CniConfig;
 
@@ -152,6 +153,7 @@ public final class NodeMachine {
                 mounts = mountsBelow(directory)) {
             run("umount", "--no-canonicalize", "--", mounts.getLast().toString());
         }
+        VolumeManager.unlinkStockDirectory(config.dataDirectory().resolve("kubelet"));
     }
 
     private static List<Path> mountsBelow(Path directory) throws IOException {

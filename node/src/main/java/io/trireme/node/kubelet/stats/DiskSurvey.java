@@ -45,7 +45,7 @@ final class DiskSurvey {
     }
 
     List<VolumeStats> volumes(Pod pod) {
-        var volumes = new ArrayList<VolumeStats>();
+        var volumes = new ArrayList<>(directories.storageVolumes(pod));
         for (Volume volume : pod.getSpec().getVolumes()) {
             findUsage(pod, volume)
                     .map(fs -> new VolumeStats(volume.getName(), Optional.empty(), fs))

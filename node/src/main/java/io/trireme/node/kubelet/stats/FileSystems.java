@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 
 /** The facts that Java's file API lacks: inode counts and allocated blocks. For 64-bit Linux. */
 @SuppressWarnings("restricted") // The launcher enables native access.
-final class FileSystems {
+public final class FileSystems {
     private static final MethodHandle STATVFS =
             function("statvfs", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
     private static final MethodHandle STATX =
@@ -42,7 +42,7 @@ final class FileSystems {
     }
 
     /** The file system that holds a path, with all that is used on it; empty if there is none. */
-    static Optional<FsStats> find(Path path, Instant now) {
+    public static Optional<FsStats> find(Path path, Instant now) {
         try (var arena = Arena.ofConfined()) {
             MemorySegment result = arena.allocate(RESULT_BYTES, Long.BYTES);
             if (call(STATVFS, arena.allocateFrom(path.toString()), result) != 0) {

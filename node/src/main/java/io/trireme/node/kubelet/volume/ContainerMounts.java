@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeDevice;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.trireme.api.text.GoText;
 import io.trireme.node.cri.v1.Cri;
@@ -12,49 +13,86 @@ import io.trireme.node.kubelet.env.ContainerConfigException;
 import io.trireme.node.kubelet.env.VariableExpansion;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /** Translates a container's {@code volumeMounts} into the runtime's mounts. */
 final class ContainerMounts {
     private ContainerMounts() {}
 
     static List<Cri.Mount> of(
-            PodDirectory directory, Pod pod, Container container, Map<String, String> env) {
+            PodDirectory directory,
+            Function<String, Optional<Path>> storagePaths,
+            Pod pod,
+            Container container,
+            Map<String, String> env) {
         var mounts = new ArrayList<Cri.Mount>();
         for (int index = 0; index < container.getVolumeMounts().size(); index++) {
             VolumeMount mount = container.getVolumeMounts().get(index);
-            Volume volume = requireVolume(pod, container, mount);
+            Volume volume = requireVolume(pod, container, mount.getName());
             VolumeKind kind = VolumeKind.of(volume);
             if (kind == VolumeKind.IMAGE) {
                 continue;
             }
             String hostPath =
-                    kind == VolumeKind.HOST_PATH
-                            ? HostPaths.absolute(volume.getHostPath())
-                            : directory.path(PodDirectory.volumes(kind), volume.getName());
+                    switch (kind) {
+                        case HOST_PATH -> HostPaths.absolute(volume.getHostPath());
+                        case STORAGE -> requirePath(storagePaths, container, volume.getName());
+                        default -> directory.path(PodDirectory.volumes(kind), volume.getName());
+                    };
             String subPath = subPath(mount, env);
             if (!subPath.isEmpty()) {
                 hostPath = bindSubPath(directory, container, index, hostPath, subPath);
             }
-            mounts.add(toCri(mount, hostPath, kind.isProjection()));
+            mounts.add(
+                    toCri(mount, hostPath, kind.isProjection() || PodStorage.isReadOnly(volume)));
         }
         return mounts;
     }
 
-    private static Volume requireVolume(Pod pod, Container container, VolumeMount mount) {
+    static List<Cri.Device> devices(
+            Function<String, Optional<Path>> storagePaths, Pod pod, Container container) {
+        var devices = new ArrayList<Cri.Device>();
+        for (VolumeDevice device : container.getVolumeDevices()) {
+            Volume volume = requireVolume(pod, container, device.getName());
+            if (!device.getDevicePath().startsWith("/")) {
+                throw new ContainerConfigException(
+                        "error DevicePath `"
+                                + device.getDevicePath()
+                                + "` must be an absolute path");
+            }
+            devices.add(
+                    Cri.Device.newBuilder()
+                            .setContainerPath(device.getDevicePath())
+                            .setHostPath(requirePath(storagePaths, container, volume.getName()))
+                            .setPermissions(PodStorage.isReadOnly(volume) ? "r" : "mrw")
+                            .build());
+        }
+        return devices;
+    }
+
+    private static String requirePath(
+            Function<String, Optional<Path>> storagePaths, Container container, String volume) {
+        return storagePaths.apply(volume).orElseThrow(() -> notFound(container, volume)).toString();
+    }
+
+    private static ContainerConfigException notFound(Container container, String volume) {
+        return new ContainerConfigException(
+                "cannot find volume \"%s\" to mount into container \"%s\""
+                        .formatted(volume, container.getName()));
+    }
+
+    private static Volume requireVolume(Pod pod, Container container, String name) {
         return pod.getSpec().getVolumes().stream()
-                .filter(volume -> volume.getName().equals(mount.getName()))
+                .filter(volume -> volume.getName().equals(name))
                 .filter(volume -> VolumeKind.of(volume) != VolumeKind.UNSUPPORTED)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new ContainerConfigException(
-                                        "cannot find volume \"%s\" to mount into container \"%s\""
-                                                .formatted(mount.getName(), container.getName())));
+                .orElseThrow(() -> notFound(container, name));
     }
 
     /** Returns the expanded and checked subPath; empty if the whole volume is mounted. */
@@ -102,7 +140,7 @@ final class ContainerMounts {
         List<String> mountPoints = PodDirectory.subPaths(volume, container.getName());
         String name = Integer.toString(index);
         try (var parent = directory.open(mountPoints)) {
-            SubPath.bind(volumePath, subPath, parent, FileName.of(name));
+            Blocking.run(() -> SubPath.bind(volumePath, subPath, parent, FileName.of(name)));
             return directory.path(mountPoints, name);
         } catch (IOException e) {
             throw new ContainerConfigException(

@@ -196,6 +196,11 @@ final class Descriptor implements AutoCloseable {
         Libc.call("unlinkat", name, fd, name, AT_REMOVEDIR);
     }
 
+    /** Makes the directory's entries durable. */
+    void sync() throws SystemCallException {
+        Libc.call("fsync", ownName, fd);
+    }
+
     void setMode(int mode) throws SystemCallException {
         Libc.call("fchmod", ownName, fd, mode);
     }

@@ -79,7 +79,7 @@ final class HostPaths {
         }
     }
 
-    private static Optional<FileStatus.Type> findType(List<FileName> names) throws IOException {
+    static Optional<FileStatus.Type> findType(List<FileName> names) throws IOException {
         try (var file = open(names)) {
             return Optional.of(file.status().type());
         } catch (SystemCallException e) {

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 /** One pod's directory, with its volumes and the bind mounts of its subPaths. */
 final class PodDirectory {
     private static final int MODE = 0750;
+    private static final String SUB_PATHS = "volume-subpaths";
 
     private final Path podsDirectory;
     private final String uid;
@@ -20,12 +21,20 @@ final class PodDirectory {
 
     /** Returns the directory that holds a volume of this kind, relative to the pod's. */
     static List<String> volumes(VolumeKind kind) {
-        return List.of("volumes", kind.directoryName());
+        return volumes(kind.plugin());
+    }
+
+    static List<String> volumes(String plugin) {
+        return List.of("volumes", "kubernetes.io~" + plugin);
     }
 
     /** Returns the directory that holds a container's subPath mounts of one volume. */
     static List<String> subPaths(String volume, String container) {
-        return List.of("volume-subpaths", volume, container);
+        return List.of(SUB_PATHS, volume, container);
+    }
+
+    Path podsDirectory() {
+        return podsDirectory;
     }
 
     String path(List<String> directory, String name) {
@@ -86,6 +95,16 @@ final class PodDirectory {
                 Mounts.mountTmpfs(parent, name, options);
             }
             return parent.openDirectory(name);
+        }
+    }
+
+    /** Unmounts the subPaths, which would keep a driver from unmounting their volume. */
+    void removeSubPaths() throws IOException {
+        Path own = podsDirectory.resolve(uid);
+        if (Files.isDirectory(own)) {
+            try (var pod = Descriptor.openTrusted(FileName.of(own.toString()))) {
+                TreeRemoval.remove(pod, FileName.entry(SUB_PATHS));
+            }
         }
     }
 

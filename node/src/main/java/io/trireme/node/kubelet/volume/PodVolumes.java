@@ -23,12 +23,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Sets up and refreshes the volumes of one pod. Only the pod's worker uses it. */
+/**
+ * Sets up and refreshes the volumes that the kubelet itself provides to one pod. Only the pod's
+ * worker uses it.
+ */
 final class PodVolumes {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(10);
 
     private final PodDirectory directory;
     private final NodeContext context;
+    private final NodeStorage storage;
     private final Projection.Sources sources;
     private final Map<String, Quantity> nodeAllocatable;
 
@@ -41,10 +45,12 @@ final class PodVolumes {
     PodVolumes(
             PodDirectory directory,
             NodeContext context,
+            NodeStorage storage,
             ReferencedObjects objects,
             Map<String, Quantity> nodeAllocatable) {
         this.directory = directory;
         this.context = context;
+        this.storage = storage;
         this.sources =
                 new Projection.Sources(
                         objects,
@@ -60,7 +66,7 @@ final class PodVolumes {
             try {
                 setUp(pod, volume).ifPresent(refreshes::add);
             } catch (IOException | VolumeException e) {
-                failures.add(failedMount(volume, e.getMessage()));
+                failures.add(failedMount(volume.getName(), e.getMessage()));
             }
         }
         if (!failures.isEmpty()) {
@@ -69,8 +75,8 @@ final class PodVolumes {
         return refreshes.stream().min(Comparator.naturalOrder());
     }
 
-    private static String failedMount(Volume volume, String problem) {
-        return "MountVolume.SetUp failed for volume \"" + volume.getName() + "\" : " + problem;
+    static String failedMount(String volume, String problem) {
+        return "MountVolume.SetUp failed for volume \"" + volume + "\" : " + problem;
     }
 
     private Optional<Duration> setUp(Pod pod, Volume volume)
@@ -84,8 +90,8 @@ final class PodVolumes {
                 return project(pod, volume, kind);
             }
             case EMPTY_DIR -> openEmptyDir(pod, volume).close();
-            case HOST_PATH -> HostPaths.prepare(volume.getHostPath());
-            case IMAGE -> {}
+            case HOST_PATH -> storage.prepareHostPath(pod, volume.getHostPath());
+            case IMAGE, STORAGE -> {}
             case UNSUPPORTED ->
                     throw new VolumeException(
                             "volume type " + typeName(volume) + " is not supported yet");
@@ -149,7 +155,7 @@ final class PodVolumes {
 
     private void reportStale(Pod pod, Volume volume, String problem) {
         if (!problem.equals(reported.put(volume.getName(), problem))) {
-            context.events().warning(pod, "FailedMount", failedMount(volume, problem));
+            context.events().warning(pod, "FailedMount", failedMount(volume.getName(), problem));
         }
     }
 }

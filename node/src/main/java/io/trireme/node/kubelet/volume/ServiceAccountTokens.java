@@ -37,6 +37,10 @@ final class ServiceAccountTokens {
 
     /** A token and the time at which it has to be replaced. */
     record Token(String value, Instant refreshAt) {
+        Instant expiresAt() {
+            return Instant.ofEpochSecond(claims(value).path("exp").asLong(0));
+        }
+
         @Override
         public String toString() {
             return "token until " + refreshAt;

@@ -1,7 +1,9 @@
 package io.trireme.node.kubelet.volume;
 
+import java.util.List;
+
 /** A volume cannot be set up or removed. The message is the text of the FailedMount Event. */
-public final class VolumeException extends RuntimeException {
+public sealed class VolumeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public VolumeException(String message) {
@@ -10,5 +12,14 @@ public final class VolumeException extends RuntimeException {
 
     public VolumeException(String message, Throwable cause) {
         super(message, cause);
+    }
+
+    /** Storage volumes are still being mounted. They report their own failures as Events. */
+    public static final class Pending extends VolumeException {
+        private static final long serialVersionUID = 1L;
+
+        Pending(List<String> volumes) {
+            super("unmounted volumes=" + volumes);
+        }
     }
 }

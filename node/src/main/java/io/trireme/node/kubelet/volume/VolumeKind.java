@@ -12,6 +12,8 @@ enum VolumeKind {
     HOST_PATH("host-path"),
     /** Mounted by the container runtime. */
     IMAGE("image"),
+    /** A claim, or an inline CSI or NFS volume; see {@link StorageVolume}. */
+    STORAGE(""),
     UNSUPPORTED("");
 
     private final String plugin;
@@ -33,13 +35,18 @@ enum VolumeKind {
             return PROJECTED;
         } else if (volume.getHostPath() != null) {
             return HOST_PATH;
+        } else if (volume.getPersistentVolumeClaim() != null
+                || volume.getEphemeral() != null
+                || volume.getCsi() != null
+                || volume.getNfs() != null) {
+            return STORAGE;
         }
         return volume.getImage() != null ? IMAGE : UNSUPPORTED;
     }
 
-    /** The directory below a pod's {@code volumes} that holds volumes of this kind. */
-    String directoryName() {
-        return "kubernetes.io~" + plugin;
+    /** The name of Kubernetes' volume plugin, which is part of the volume's path. */
+    String plugin() {
+        return plugin;
     }
 
     /** Whether the kubelet writes the contents. Containers get such a volume read-only. */

@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
+import io.trireme.node.kubelet.stats.VolumeStats;
+import io.trireme.node.task.Tasks;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,25 +21,67 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The volumes of this node's pods. Calls for one pod must not overlap; other pods' may. */
-public final class VolumeManager {
+public final class VolumeManager implements AutoCloseable {
+    /** How often a mounted storage volume is checked for an expansion, and measured. */
+    private static final Duration REFRESH_PERIOD = Duration.ofSeconds(30);
+
     private final Path podsDirectory;
     private final NodeContext context;
     private final ReferencedObjects objects;
     private final Map<String, Quantity> nodeAllocatable;
     private final Map<String, PodVolumes> pods = new ConcurrentHashMap<>();
+    private final Map<String, PodStorage> podStorage = new ConcurrentHashMap<>();
+    private final NodeStorage storage;
+    private final Duration refreshPeriod;
+    private final Tasks tasks = new Tasks();
+    private volatile Consumer<String> mounted = _ -> {};
 
     public VolumeManager(
             Path podsDirectory,
             NodeContext context,
             ReferencedObjects objects,
             Map<String, Quantity> nodeAllocatable) {
+        this(
+                podsDirectory,
+                context,
+                objects,
+                nodeAllocatable,
+                StockKubeletDirectory.PATH,
+                REFRESH_PERIOD);
+    }
+
+    VolumeManager(
+            Path podsDirectory,
+            NodeContext context,
+            ReferencedObjects objects,
+            Map<String, Quantity> nodeAllocatable,
+            Path stockDirectory,
+            Duration refreshPeriod) {
         this.podsDirectory = podsDirectory.toAbsolutePath();
         this.context = context;
         this.objects = objects;
         this.nodeAllocatable = Map.copyOf(nodeAllocatable);
+        this.refreshPeriod = refreshPeriod;
+        this.storage =
+                new NodeStorage(
+                        context,
+                        new StockKubeletDirectory(stockDirectory, this.podsDirectory.getParent()),
+                        () -> podStorage.values().forEach(PodStorage::retryNow));
+    }
+
+    /**
+     * Restores the state of CSI volumes and lets drivers register. Call it before any pod's setup.
+     *
+     * @param mounted receives a pod's UID when one of its storage volumes is ready; must not block
+     */
+    public void start(Consumer<String> mounted) {
+        this.mounted = mounted;
+        storage.start(podsOnDisk());
     }
 
     /**
@@ -48,17 +92,32 @@ public final class VolumeManager {
      *
      * @return the time after which it must be called again, to rotate a token or retry a refresh
      * @throws VolumeException if a volume is not usable; all others have been set up
+     * @throws VolumeException.Pending if only storage volumes are missing
      */
     public Optional<Duration> setUp(Pod pod) throws InterruptedException {
-        return pods.computeIfAbsent(
-                        pod.getMetadata().getUid(),
-                        uid ->
-                                new PodVolumes(
-                                        new PodDirectory(podsDirectory, uid),
-                                        context,
-                                        objects,
-                                        nodeAllocatable))
-                .setUp(pod);
+        String uid = pod.getMetadata().getUid();
+        var directory = new PodDirectory(podsDirectory, uid);
+        if (!podStorage.containsKey(uid)) {
+            var started = new PodStorage(pod, directory, context, storage, refreshPeriod);
+            podStorage.put(uid, started);
+            started.start(tasks, () -> mounted.accept(uid));
+        }
+        Optional<Duration> refresh =
+                pods.computeIfAbsent(
+                                uid,
+                                _ ->
+                                        new PodVolumes(
+                                                directory,
+                                                context,
+                                                storage,
+                                                objects,
+                                                nodeAllocatable))
+                        .setUp(pod);
+        List<String> unmounted = podStorage.get(uid).unmounted();
+        if (!unmounted.isEmpty()) {
+            throw new VolumeException.Pending(unmounted);
+        }
+        return refresh;
     }
 
     /**
@@ -70,7 +129,30 @@ public final class VolumeManager {
      */
     public List<Cri.Mount> mounts(Pod pod, Container container, Map<String, String> env) {
         return ContainerMounts.of(
-                new PodDirectory(podsDirectory, pod.getMetadata().getUid()), pod, container, env);
+                new PodDirectory(podsDirectory, pod.getMetadata().getUid()),
+                storagePaths(pod),
+                pod,
+                container,
+                env);
+    }
+
+    /** Returns the container's raw block devices. Call it after {@link #setUp}. */
+    public List<Cri.Device> devices(Pod pod, Container container) {
+        return ContainerMounts.devices(storagePaths(pod), pod, container);
+    }
+
+    private Function<String, Optional<Path>> storagePaths(Pod pod) {
+        return volume ->
+                findStorage(pod.getMetadata().getUid()).flatMap(own -> own.findPath(volume));
+    }
+
+    /** Returns the last measured usage of a pod's storage volumes. Any thread may call it. */
+    public List<VolumeStats> storageStats(String podUid) {
+        return findStorage(podUid).map(PodStorage::stats).orElse(List.of());
+    }
+
+    private Optional<PodStorage> findStorage(String podUid) {
+        return Optional.ofNullable(podStorage.get(podUid));
     }
 
     /**
@@ -79,10 +161,17 @@ public final class VolumeManager {
      *
      * @throws VolumeException if something remains; another call goes on from there
      */
-    public void tearDown(String podUid) {
+    public void tearDown(String podUid) throws InterruptedException {
         pods.remove(podUid);
+        PodStorage running = podStorage.remove(podUid);
+        if (running != null) {
+            running.stop();
+        }
+        var directory = new PodDirectory(podsDirectory, podUid);
         try {
-            new PodDirectory(podsDirectory, podUid).remove();
+            Blocking.run(directory::removeSubPaths);
+            storage.release(podUid);
+            Blocking.run(directory::remove);
         } catch (IOException e) {
             throw new VolumeException(
                     "failed to remove the directory of pod " + podUid + ": " + e.getMessage(), e);
@@ -101,5 +190,17 @@ public final class VolumeManager {
         } catch (IOException e) {
             throw new VolumeException("failed to list " + podsDirectory + ": " + e, e);
         }
+    }
+
+    /** Removes {@code /var/lib/kubelet} if it is the link to this kubelet's directory. */
+    public static void unlinkStockDirectory(Path kubeletDirectory) throws IOException {
+        new StockKubeletDirectory(StockKubeletDirectory.PATH, kubeletDirectory).unlink();
+    }
+
+    /** Leaves all volumes mounted. */
+    @Override
+    public void close() {
+        tasks.close();
+        storage.close();
     }
 }

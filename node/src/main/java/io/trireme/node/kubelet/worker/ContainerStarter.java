@@ -100,7 +100,12 @@ final class ContainerStarter {
         }
         try {
             var config =
-                    parts.containerConfigs().of(pod, start, resolve(situation, start, present));
+                    parts
+                            .containerConfigs()
+                            .of(pod, start, resolve(situation, start, present))
+                            .toBuilder()
+                            .addAllDevices(parts.volumes().devices(pod, container.spec()))
+                            .build();
             String id = parts.runtime().createContainer(sandbox.id(), config, sandboxConfig);
             parts.events(container).normal(pod, "Created", "Container created");
             return resume(situation, container, id);

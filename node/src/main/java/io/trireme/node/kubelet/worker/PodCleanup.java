@@ -5,6 +5,7 @@ import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.DeleteOptions;
 import io.trireme.node.kubelet.pod.PodSituation;
+import io.trireme.node.kubelet.volume.VolumeException;
 
 import java.io.IOException;
 import java.util.Objects;
@@ -32,7 +33,7 @@ final class PodCleanup {
         String uid = pod.getMetadata().getUid();
         if (!released) {
             parts.references().release(uid);
-            parts.volumes().tearDown(uid);
+            tearDownVolumes(pod);
             parts.cgroups().remove(uid);
             released = true;
         }
@@ -51,6 +52,18 @@ final class PodCleanup {
             delete(pod);
         }
         return gone;
+    }
+
+    private void tearDownVolumes(Pod pod) throws InterruptedException {
+        try {
+            parts.volumes().tearDown(pod.getMetadata().getUid());
+        } catch (VolumeException e) {
+            // A pod that was deleted while the agent was down may have left no name.
+            if (!pod.getMetadata().getName().isEmpty()) {
+                parts.events().warning(pod, "FailedUnmount", e.getMessage());
+            }
+            throw e;
+        }
     }
 
     private void delete(Pod pod) throws InterruptedException {

@@ -108,6 +108,8 @@ final class PodSetup {
             parts.volumes().setUp(pod).ifPresent(worker::signalAfter);
             volumesReady = true;
             volumeGate.reset();
+        } catch (VolumeException.Pending _) {
+            volumeGate.failed();
         } catch (VolumeException e) {
             parts.events().warning(pod, "FailedMount", e.getMessage());
             volumeGate.failed();

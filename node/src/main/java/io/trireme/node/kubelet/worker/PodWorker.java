@@ -100,7 +100,9 @@ final class PodWorker {
         wake();
     }
 
-    /** A ConfigMap or Secret of the pod changed, so failed steps are worth a retry at once. */
+    /**
+     * A ConfigMap, Secret or volume of the pod changed, so failed steps are worth a retry at once.
+     */
     void inputChanged() {
         inputChanged.set(true);
         wake();

@@ -89,6 +89,7 @@ public final class PodWorkers implements AutoCloseable {
 
     public void start() {
         parts.statusWriter().start();
+        parts.volumes().start(uid -> find(uid).ifPresent(PodWorker::inputChanged));
         pods.addHandler(new PodHandler());
         sweeper.start();
     }
@@ -204,5 +205,6 @@ public final class PodWorkers implements AutoCloseable {
         tasks.close();
         parts.statusWriter().close();
         parts.references().close();
+        parts.volumes().close();
     }
 }

@@ -19,24 +19,17 @@ import io.trireme.node.linux.Commands;
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
-/** The tests that mount; each public instance method is one. {@link VolumeMountsIT} runs them. */
-final class MountScenarios {
+/** The volumes that the kubelet itself provides, with real mounts; see {@link Scenarios}. */
+final class MountScenarios implements AutoCloseable {
     private static final String TOKEN_VOLUME =
             """
         `serviceAccountName`:`app`,`containers`:[{`securityContext`:{`runAsUser`:1000}}],
@@ -51,34 +44,15 @@ final class MountScenarios {
     private TokenIssuer issuer;
     private VolumeManager volumes;
 
-    private MountScenarios(Path root) {
+    MountScenarios(Path root) {
         this.root = root;
         node = new FakeNode(next -> issuer = new TokenIssuer(next, this::now));
         restartAgent();
     }
 
-    static List<Method> all() {
-        return Stream.of(MountScenarios.class.getDeclaredMethods())
-                .filter(method -> method.getModifiers() == Modifier.PUBLIC)
-                .sorted(Comparator.comparing(Method::getName))
-                .toList();
-    }
-
-    public static void main(String[] arguments) throws Exception {
-        for (Method scenario : all()) {
-            var scenarios =
-                    new MountScenarios(
-                            Files.createDirectory(Path.of(arguments[0], scenario.getName())));
-            var result = new StringWriter();
-            try (var _ = scenarios.node) {
-                scenario.invoke(scenarios);
-                result.append("passed");
-            } catch (InvocationTargetException e) {
-                e.getCause().printStackTrace(new PrintWriter(result));
-            }
-            Files.writeString(
-                    Path.of(arguments[0], scenario.getName() + ".result"), result.toString());
-        }
+    @Override
+    public void close() {
+        node.close();
     }
 
     private Instant now() {

@@ -143,7 +143,7 @@ final class VolumeManagerTest {
         `configMap`:{`name`:`c`,`items`:[{`key`:`x`,`path`:`x`}]} | configmap references non-existent config key: x
         `configMap`:{`name`:`c`,`items`:[{`key`:`a`,`path`:`a/../../x`}]} | invalid path: must not contain '..': a/../../x
         `configMap`:{`name`:`c`,`items`:[{`key`:`a`,`path`:`./..data`}]} | invalid path: must not start with '..': ./..data
-        `nfs`:{`path`:`/`} | volume type nfs is not supported yet
+        `iscsi`:{`iqn`:`x`} | volume type iscsi is not supported yet
         `emptyDir`:{`medium`:`HugePages`} | storage medium "HugePages" is not supported yet
         `hostPath`:{`path`:`/dev/null`,`type`:`Directory`} | hostPath type check failed: /dev/null is not a directory
         `hostPath`:{`path`:`/dev/null`,`type`:`FileOrCreate`} | hostPath type check failed: /dev/null is not a file

@@ -14,9 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Runs {@link MountScenarios} in a JVM with its own mount namespace, the C locale and umask 077.
- */
+/** Runs {@link Scenarios} in a JVM with its own mount namespace, the C locale and umask 077. */
 final class VolumeMountsIT {
     @TestFactory
     Stream<DynamicTest> inAMountNamespace(@TempDir Path root) throws InterruptedException {
@@ -36,10 +34,10 @@ final class VolumeMountsIT {
                         "--sun-misc-unsafe-memory-access=allow",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        MountScenarios.class.getName(),
+                        Scenarios.class.getName(),
                         root.toString());
         new Commands().run(argv, "", Duration.ofMinutes(3));
-        return MountScenarios.all().stream()
+        return Scenarios.all().stream()
                 .map(scenario -> scenario.getName())
                 .map(
                         name ->

@@ -1,0 +1,161 @@
+package io.trireme.chaos.nodes;
+
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
+import io.trireme.node.kubelet.csi.v1.Csi;
+import io.trireme.node.kubelet.csi.v1.Csi.NodeServiceCapability.RPC;
+import io.trireme.node.kubelet.csi.v1.NodeGrpc;
+import io.trireme.node.kubelet.csi.v1.PluginRegistration;
+import io.trireme.node.kubelet.csi.v1.RegistrationGrpc;
+
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A CSI driver that is deployed like a stock one: it mounts inside a privileged pod that has {@code
+ * /var/lib/kubelet/pods}. Its gRPC server runs in the test, on a socket of the node.
+ */
+final class PodCsiDriver extends NodeGrpc.NodeImplBase implements AutoCloseable {
+    final List<Csi.NodePublishVolumeRequest> published = new CopyOnWriteArrayList<>();
+
+    private final TestNamespace namespace;
+    private final EventLoopGroup loops =
+            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final Path socket;
+    private final Server server;
+
+    /**
+     * The driver has the namespace's name. Its one volume is {@link TestNamespace#lines}'
+     * directory.
+     */
+    PodCsiDriver(RealNodes nodes, TestNamespace namespace, String node) throws IOException {
+        this.namespace = namespace;
+        namespace.create(
+                """
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: driver}
+                spec:
+                  nodeName: %s
+                  terminationGracePeriodSeconds: 1
+                  containers:
+                  - name: main
+                    image: localhost/trireme/busybox:1
+                    command: [sleep, '3600']
+                    securityContext: {privileged: true}
+                    volumeMounts:
+                    - {name: pods, mountPath: /var/lib/kubelet/pods, mountPropagation: Bidirectional}
+                    - {name: disk, mountPath: /disk}
+                  volumes:
+                  - {name: pods, hostPath: {path: /var/lib/kubelet/pods, type: Directory}}
+                  - {name: disk, hostPath: {path: /tmp/%s, type: DirectoryOrCreate}}
+                """
+                        .formatted(node, namespace.name()));
+        namespace.awaitReady("driver");
+        socket = nodes.file(node, "/var/lib/trireme/kubelet/plugins_registry/test.sock");
+        server =
+                NettyServerBuilder.forAddress(UnixDomainSocketAddress.of(socket))
+                        .channelType(NioServerDomainSocketChannel.class)
+                        .withChildOption(ChannelOption.SO_KEEPALIVE, null)
+                        .bossEventLoopGroup(loops)
+                        .workerEventLoopGroup(loops)
+                        .addService(this)
+                        .addService(new Registrar())
+                        .build()
+                        .start();
+    }
+
+    private static <T> void respond(StreamObserver<T> observer, T response) {
+        observer.onNext(response);
+        observer.onCompleted();
+    }
+
+    private void run(StreamObserver<Csi.Empty> observer, String script, String path) {
+        try {
+            namespace.exec("driver", "sh", "-c", script, path);
+            respond(observer, Csi.Empty.getDefaultInstance());
+        } catch (IOException | InterruptedException | AssertionError e) {
+            observer.onError(Status.INTERNAL.withDescription(e.toString()).asRuntimeException());
+        }
+    }
+
+    @Override
+    public void nodeGetInfo(Csi.Empty request, StreamObserver<Csi.NodeGetInfoResponse> observer) {
+        respond(observer, Csi.NodeGetInfoResponse.newBuilder().setNodeId("id").build());
+    }
+
+    @Override
+    public void nodeGetCapabilities(
+            Csi.Empty request, StreamObserver<Csi.NodeGetCapabilitiesResponse> observer) {
+        var expand =
+                Csi.NodeServiceCapability.newBuilder()
+                        .setRpc(RPC.newBuilder().setType(RPC.Type.EXPAND_VOLUME));
+        respond(
+                observer,
+                Csi.NodeGetCapabilitiesResponse.newBuilder().addCapabilities(expand).build());
+    }
+
+    @Override
+    public void nodePublishVolume(
+            Csi.NodePublishVolumeRequest request, StreamObserver<Csi.Empty> observer) {
+        published.add(request);
+        run(
+                observer,
+                "grep -q $0 /proc/mounts || { mkdir -p $0 && mount -o bind /disk $0; }",
+                request.getTargetPath());
+    }
+
+    @Override
+    public void nodeUnpublishVolume(
+            Csi.NodeUnpublishVolumeRequest request, StreamObserver<Csi.Empty> observer) {
+        run(observer, "! grep -q $0 /proc/mounts || umount $0", request.getTargetPath());
+    }
+
+    @Override
+    public void nodeExpandVolume(
+            Csi.NodeExpandVolumeRequest request, StreamObserver<Csi.Empty> observer) {
+        respond(observer, Csi.Empty.getDefaultInstance());
+    }
+
+    private final class Registrar extends RegistrationGrpc.RegistrationImplBase {
+        @Override
+        public void getInfo(
+                PluginRegistration.InfoRequest request,
+                StreamObserver<PluginRegistration.PluginInfo> observer) {
+            respond(
+                    observer,
+                    PluginRegistration.PluginInfo.newBuilder()
+                            .setType("CSIPlugin")
+                            .setName(namespace.name())
+                            .setEndpoint("/var/lib/kubelet/plugins_registry/test.sock")
+                            .addSupportedVersions("1.0.0")
+                            .build());
+        }
+
+        @Override
+        public void notifyRegistrationStatus(
+                PluginRegistration.RegistrationStatus status,
+                StreamObserver<PluginRegistration.RegistrationStatusResponse> observer) {
+            respond(observer, PluginRegistration.RegistrationStatusResponse.getDefaultInstance());
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.shutdownNow();
+        Files.deleteIfExists(socket);
+        var _ = loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    }
+}

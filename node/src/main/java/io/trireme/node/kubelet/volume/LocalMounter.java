@@ -1,0 +1,142 @@
+package io.trireme.node.kubelet.volume;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.trireme.api.volume.LocalVolumeProtocol;
+import io.trireme.node.kubelet.stats.FileSystems;
+import io.trireme.node.kubelet.stats.FsStats;
+import io.trireme.node.task.Deadline;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** A {@code local} PersistentVolume: a directory, a device with a file system, or a raw device. */
+record LocalMounter(PodVolume use, BoundClaim bound) implements Mounter {
+    static final String PLUGIN = "local-volume";
+    private static final Duration CREATION_WAIT = Duration.ofSeconds(5);
+
+    /** Returns the mount points that pods on this node have for a volume. */
+    static List<Path> mountPoints(Path podsDirectory, String volume) throws IOException {
+        if (!Files.isDirectory(podsDirectory)) {
+            return List.of();
+        }
+        String relative = String.join("/", PodDirectory.volumes(PLUGIN)) + "/" + volume;
+        try (var pods = Files.list(podsDirectory)) {
+            return pods.map(pod -> pod.resolve(relative)).filter(Files::exists).toList();
+        }
+    }
+
+    @Override
+    public Path mount() throws IOException, InterruptedException {
+        Path source = Path.of("/").resolve(bound.volume().getSpec().getLocal().getPath());
+        FileStatus.Type type = awaitType(source);
+        if (bound.isBlock()) {
+            if (type != FileStatus.Type.BLOCK_DEVICE) {
+                throw new VolumeException("path \"" + source + "\" is not a block device");
+            }
+            return source.toRealPath();
+        }
+        Path target = MountProgram.prepareTarget(use.directory(), PLUGIN, bound.volumeName());
+        switch (type) {
+            case DIRECTORY -> bindDirectory(source, target);
+            case BLOCK_DEVICE -> mountDevice(source, target);
+            default ->
+                    throw new VolumeException(
+                            "path \"" + source + "\" is neither a directory nor a block device");
+        }
+        return target;
+    }
+
+    /** As in Kubernetes, these are the numbers of the whole file system. */
+    @Override
+    public Optional<FsStats> findUsage(Path mounted) throws IOException {
+        return bound.isBlock()
+                ? Optional.empty()
+                : Blocking.call(() -> FileSystems.find(mounted, use.context().clock().instant()));
+    }
+
+    /** A new volume can be bound a moment before this node has created its directory. */
+    private FileStatus.Type awaitType(Path source) throws IOException, InterruptedException {
+        var annotations = bound.volume().getMetadata().getAnnotations();
+        var deadline =
+                Deadline.in(
+                        annotations.containsKey(LocalVolumeProtocol.CREATING)
+                                ? CREATION_WAIT
+                                : Duration.ZERO);
+        while (true) {
+            var type =
+                    Blocking.call(
+                            () -> HostPaths.findType(FileName.of(source.toString()).components()));
+            if (type.isPresent()) {
+                return type.get();
+            }
+            if (deadline.passed()) {
+                throw new VolumeException("path \"" + source + "\" does not exist");
+            }
+            deadline.sleep(Duration.ofMillis(50));
+        }
+    }
+
+    /** The ownership changes first, so an existing mount proves that nothing is left to do. */
+    private void bindDirectory(Path source, Path target) throws IOException, InterruptedException {
+        if (MountTable.isMountPoint(target)) {
+            return;
+        }
+        Blocking.run(() -> applyFsGroup(source, target));
+        var options = new ArrayList<>(List.of("bind"));
+        options.addAll(bound.mountOptions());
+        if (use.readOnly()) {
+            options.add("ro");
+        }
+        MountProgram.run(MountProgram.command("", options, source.toString(), target));
+    }
+
+    /** Pods share the device's superblock, so only their containers' mounts are read-only. */
+    private void mountDevice(Path device, Path target) throws IOException, InterruptedException {
+        if (!MountTable.isMountPoint(target)) {
+            String type = requireNonNullElse(bound.volume().getSpec().getLocal().getFsType(), "");
+            try {
+                MountProgram.run(
+                        MountProgram.command(
+                                type, bound.mountOptions(), device.toString(), target));
+            } catch (VolumeException e) {
+                throw new VolumeException(
+                        e.getMessage()
+                                + " (the device needs a file system; the kubelet creates none)",
+                        e);
+            }
+        }
+        Blocking.run(() -> applyFsGroup(target, target));
+    }
+
+    /** As in Kubernetes, a volume that another pod has mounted keeps its group. */
+    private void applyFsGroup(Path root, Path target) throws IOException {
+        Optional<FsGroup> wanted = FsGroup.of(use.pod());
+        if (wanted.isEmpty() || use.readOnly()) {
+            return;
+        }
+        boolean shared = false;
+        for (Path other : mountPoints(use.directory().podsDirectory(), bound.volumeName())) {
+            shared |= !other.equals(target) && MountTable.isMountPoint(other);
+        }
+        if (!shared) {
+            wanted.get().apply(root);
+        } else if (FsGroup.groupOf(root) != wanted.get().group()) {
+            use.context()
+                    .events()
+                    .warning(
+                            use.pod(),
+                            "AlreadyMountedVolume",
+                            "The requested fsGroup is %d, but the volume %s has GID %d. The volume may not be shareable."
+                                    .formatted(
+                                            wanted.get().group(),
+                                            bound.volumeName(),
+                                            FsGroup.groupOf(root)));
+        }
+    }
+}

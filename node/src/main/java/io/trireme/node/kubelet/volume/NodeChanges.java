@@ -1,0 +1,21 @@
+package io.trireme.node.kubelet.volume;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.trireme.client.informer.EventHandler;
+import io.trireme.node.task.Wakeup;
+
+/** A handler that wakes a loop whenever the Node appears or changes. */
+record NodeChanges(Wakeup loop) implements EventHandler<Node> {
+    @Override
+    public void added(Node node) {
+        loop.signal();
+    }
+
+    @Override
+    public void updated(Node before, Node after) {
+        loop.signal();
+    }
+
+    @Override
+    public void deleted(Node node) {}
+}

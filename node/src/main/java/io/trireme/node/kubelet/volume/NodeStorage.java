@@ -1,0 +1,124 @@
+package io.trireme.node.kubelet.volume;
+
+import io.fabric8.kubernetes.api.model.HostPathVolumeSource;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.informer.Informer;
+import io.trireme.client.informer.InformerOptions;
+import io.trireme.node.NodeContext;
+import io.trireme.node.kubelet.csi.CsiPlugins;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/** The services behind the storage volumes of all pods, and the choice of a volume's mounter. */
+final class NodeStorage implements AutoCloseable {
+    private final NodeContext context;
+    private final StockKubeletDirectory root;
+    private final Informer<Node> node;
+    private final CsiPlugins plugins;
+    private final CsiVolumes csiVolumes;
+    private final Attachments attachments;
+
+    /**
+     * @param driverRegistered must not block
+     */
+    NodeStorage(NodeContext context, StockKubeletDirectory root, Runnable driverRegistered) {
+        this.context = context;
+        this.root = root;
+        this.node =
+                context.informers()
+                        .informer(
+                                Node.class,
+                                InformerOptions.fields("metadata.name=" + context.nodeName()));
+        this.plugins =
+                new CsiPlugins(
+                        root.own().resolve("plugins_registry"), context, node, driverRegistered);
+        this.csiVolumes = new CsiVolumes(root, plugins, this::inUseChanged);
+        this.attachments = new Attachments(context, node, csiVolumes::inUse);
+    }
+
+    private void inUseChanged() {
+        attachments.inUseChanged();
+    }
+
+    void start(Set<String> podsOnDisk) {
+        podsOnDisk.forEach(csiVolumes::restore);
+        try {
+            // The manifests of drivers mount these with the hostPath type Directory.
+            for (String name : List.of("pods", "plugins", "plugins_registry")) {
+                Path directory = Files.createDirectories(root.own().resolve(name));
+                Files.setAttribute(directory, "unix:mode", 0750);
+            }
+        } catch (IOException e) {
+            throw new VolumeException("cannot create the kubelet's directories: " + e, e);
+        }
+        plugins.start();
+        attachments.start();
+    }
+
+    void prepareHostPath(Pod pod, HostPathVolumeSource source) throws IOException {
+        String path = HostPaths.absolute(source);
+        root.linkFor(path);
+        if (root.isForeignRegistry(path)) {
+            context.events()
+                    .warning(
+                            pod,
+                            "WrongKubeletDirectory",
+                            "No plugin can register in %s: this kubelet's directory is %s. Configure the plugin for that, or remove %s and recreate this pod"
+                                    .formatted(path, root.own(), root.stock()));
+        }
+        HostPaths.prepare(source);
+    }
+
+    /** The mounter of a volume that the pod declares inline. */
+    Mounter mounter(PodVolume use, Volume volume) {
+        return volume.getCsi() != null
+                ? new CsiMounter(use, CsiSource.inline(use.pod(), volume), csiVolumes, attachments)
+                : new NfsMounter(use, volume.getName(), volume.getNfs(), List.of());
+    }
+
+    Mounter mounter(PodVolume use, BoundClaim bound) throws InterruptedException {
+        var key = ObjectKey.clusterScoped(context.nodeName());
+        // The cache can lack a label that a driver's registration has just added.
+        if (node.find(key).filter(bound::isReachableFrom).isEmpty()
+                && !bound.isReachableFrom(context.client().resource(Node.class).require(key))) {
+            throw new VolumeException("the volume's node affinity does not match this node");
+        }
+        PersistentVolumeSpec spec = bound.volume().getSpec();
+        if (spec.getCsi() != null) {
+            return new CsiMounter(use, CsiSource.of(bound), csiVolumes, attachments);
+        } else if (spec.getLocal() != null) {
+            return new LocalMounter(use, bound);
+        } else if (bound.isBlock()) {
+            throw new VolumeException("only local and csi volumes support volumeMode Block");
+        } else if (spec.getNfs() != null) {
+            return new NfsMounter(use, bound.volumeName(), spec.getNfs(), bound.mountOptions());
+        } else if (spec.getHostPath() == null) {
+            throw new VolumeException(
+                    "only local, hostPath, nfs and csi PersistentVolumes are supported");
+        } else if (!bound.mountOptions().isEmpty()) {
+            throw new VolumeException("mount options are not supported for this volume type");
+        }
+        return () -> {
+            Blocking.run(() -> prepareHostPath(use.pod(), spec.getHostPath()));
+            return Path.of(HostPaths.absolute(spec.getHostPath()));
+        };
+    }
+
+    void release(String podUid) throws IOException, InterruptedException {
+        csiVolumes.release(podUid);
+    }
+
+    @Override
+    public void close() {
+        attachments.close();
+        plugins.close();
+    }
+}

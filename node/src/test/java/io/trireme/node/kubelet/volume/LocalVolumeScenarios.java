@@ -1,0 +1,223 @@
+package io.trireme.node.kubelet.volume;
+
+import static io.trireme.node.kubelet.volume.StorageNode.CONTAINER;
+import static io.trireme.node.kubelet.volume.StorageNode.eventually;
+import static io.trireme.node.kubelet.volume.StorageNode.mode;
+import static io.trireme.node.kubelet.volume.StorageNode.pod;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.volume.LocalVolumeProtocol;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.PatchType;
+import io.trireme.node.kubelet.reference.FakeNode;
+import io.trireme.node.kubelet.stats.VolumeStats;
+import io.trireme.node.linux.Commands;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Local and hostPath PersistentVolumes, and the node's part of the local provisioner. */
+final class LocalVolumeScenarios implements AutoCloseable {
+    private final Path root;
+    private final StorageNode node;
+    private final Path data;
+    private final Commands commands = new Commands();
+
+    LocalVolumeScenarios(Path root) throws IOException {
+        this.root = root;
+        this.node = new StorageNode(root);
+        this.data = Files.createDirectory(root.resolve("data"));
+    }
+
+    private void bindLocal(String name, Path path, String more) {
+        node.bind(name, more + "`local`:{`path`:`" + path + "`}");
+    }
+
+    public void localVolumeKeepsItsDataAcrossPodsAndAgents() throws Exception {
+        bindLocal("pv", data, "`mountOptions`:[`noexec`],");
+        Pod first = pod("a", "pv", CONTAINER);
+        Files.writeString(node.mount(first).resolve("f"), "kept");
+        node.restartAgent();
+        node.mount(first);
+        assertEquals(1, node.mounts().size());
+        assertTrue(node.mounts().getFirst().contains("noexec"));
+        eventually(
+                () ->
+                        assertEquals(
+                                List.of(Optional.of("pv")),
+                                node.volumes.storageStats("a").stream()
+                                        .map(VolumeStats::claimName)
+                                        .toList()));
+
+        Path file = node.mount(pod("b", "pv", CONTAINER.replace("`/v`", "`/v`,`subPath`:`f`")));
+        assertEquals("kept", Files.readString(file));
+        node.restartAgent();
+        node.volumes.tearDown("a");
+        node.volumes.tearDown("b");
+
+        assertEquals(List.of(), node.mounts());
+        assertEquals(Set.of(), node.volumes.podsOnDisk());
+        assertEquals("kept", Files.readString(data.resolve("f")));
+    }
+
+    public void readOnlyClaimIsNeitherWritableNorGivenToTheFsGroup() throws Exception {
+        bindLocal("pv", data, "");
+        Pod pod = pod("a", "pv", CONTAINER + ",`securityContext`:{`fsGroup`:7}");
+        pod.getSpec().getVolumes().getFirst().getPersistentVolumeClaim().setReadOnly(true);
+        Path path = node.mount(pod);
+
+        assertThrows(IOException.class, () -> Files.createFile(path.resolve("f")));
+        assertTrue(
+                node.volumes
+                        .mounts(pod, pod.getSpec().getContainers().getFirst(), Map.of())
+                        .getFirst()
+                        .getReadonly());
+        assertEquals("700 0", mode(data));
+    }
+
+    public void fsGroupFollowsNoSymlinkAndHonoursItsPolicy() throws Exception {
+        Path outside = Files.createFile(root.resolve("outside"));
+        Path file = Files.createFile(Files.createDirectory(data.resolve("d")).resolve("f"));
+        Files.createSymbolicLink(data.resolve("link"), outside);
+        bindLocal("pv", data, "");
+        String context = CONTAINER + ",`securityContext`:{`fsGroup`:%d,`fsGroupChangePolicy`:`%s`}";
+
+        node.mount(pod("a", "pv", context.formatted(7, "OnRootMismatch")));
+        assertEquals(
+                List.of("2770 7", "2770 7", "660 7", "600 0"),
+                List.of(mode(data), mode(file.getParent()), mode(file), mode(outside)));
+        node.mount(pod("b", "pv", context.formatted(8, "Always")));
+        node.awaitEvent(
+                "AlreadyMountedVolume: The requested fsGroup is 8, but the volume pv has GID 7");
+        node.volumes.tearDown("a");
+        node.volumes.tearDown("b");
+
+        Files.setAttribute(file, "unix:gid", 0);
+        node.mount(pod("c", "pv", context.formatted(7, "OnRootMismatch")));
+        assertEquals("660 0", mode(file));
+        node.volumes.tearDown("c");
+        node.mount(pod("d", "pv", context.formatted(7, "Always")));
+        assertEquals("660 7", mode(file));
+    }
+
+    public void hostPathVolumeIsUsedInPlace() throws Exception {
+        node.bind("pv", "`hostPath`:{`path`:`" + data + "/new`,`type`:`DirectoryOrCreate`}");
+
+        assertEquals(data.resolve("new"), node.mount(pod("a", "pv", CONTAINER)));
+        node.volumes.tearDown("a");
+        assertTrue(Files.isDirectory(data.resolve("new")));
+    }
+
+    public void unusableClaimsAreReportedWithTheirCause() throws Exception {
+        node.requireFailure(pod("a", "none", CONTAINER), "\"none\" not found");
+        node.add(
+                PersistentVolumeClaim.class,
+                "`metadata`:{`namespace`:`ns`,`name`:`unbound`},`spec`:{}");
+        node.requireFailure(pod("a", "unbound", CONTAINER), "PVC is not bound");
+        bindLocal("lost", root.resolve("lost"), "");
+        node.requireFailure(pod("a", "lost", CONTAINER), "/lost\" does not exist");
+        bindLocal(
+                "far",
+                data,
+                "`nodeAffinity`:{`required`:{`nodeSelectorTerms`:[{`matchExpressions`:[{`key`:`kubernetes.io/hostname`,`operator`:`In`,`values`:[`n2`]}]}]}},");
+        node.requireFailure(pod("a", "far", CONTAINER), "node affinity does not match");
+        bindLocal("block", data, "`volumeMode`:`Block`,");
+        node.requireFailure(
+                pod("a", "block", CONTAINER),
+                "has volumeMode Block, but is specified in volumeMounts");
+        node.requireFailure(pod("a", "block", "`containers`:[]"), "is not a block device");
+        bindLocal("web-v", data, "");
+        node.requireFailure(
+                FakeNode.pod("a", "`volumes`:[{`name`:`v`,`ephemeral`:{}}]"), "pod is not owner");
+        assertEquals(List.of(), node.mounts());
+    }
+
+    private void request(String lines) throws InterruptedException {
+        var patch =
+                Map.of(
+                        "metadata",
+                        Map.of("annotations", Map.of(LocalVolumeProtocol.REQUESTS, lines)));
+        node.api
+                .client
+                .resource(Node.class)
+                .patch(ObjectKey.clusterScoped("n1"), PatchType.MERGE, patch);
+    }
+
+    private void awaitResults(String lines) {
+        eventually(
+                () ->
+                        assertEquals(
+                                lines,
+                                node.node()
+                                        .getMetadata()
+                                        .getAnnotations()
+                                        .getOrDefault(LocalVolumeProtocol.RESULTS, "")));
+    }
+
+    private LocalVolumeDirectories openDirectories() {
+        return LocalVolumeDirectories.open(data, node.kubelet.resolve("pods"), node.context);
+    }
+
+    public void directoryIsRemovedOnlyOnRequestAndWhenNoPodHasIt() throws Exception {
+        Path volume = data.resolve("pvc-1");
+        try (var _ = openDirectories()) {
+            request("pvc-1=Create");
+            awaitResults("pvc-1=Created");
+            assertEquals("777 0", mode(volume));
+            assertEquals(
+                    data.toString(),
+                    node.node().getMetadata().getAnnotations().get(LocalVolumeProtocol.DIRECTORY));
+            bindLocal("pvc-1", volume, "");
+            Files.createFile(node.mount(pod("a", "pvc-1", CONTAINER)).resolve("f"));
+            request("");
+            awaitResults("");
+        }
+        request("pvc-1=Remove");
+        try (var _ = openDirectories()) {
+            awaitResults("pvc-1=a pod on the node still has the volume mounted");
+            assertTrue(Files.exists(volume.resolve("f")));
+            node.volumes.tearDown("a");
+            request("pvc-1=Remove\npvc-2=Remove");
+            awaitResults("pvc-1=Removed\npvc-2=Removed");
+            assertFalse(Files.exists(volume));
+        }
+    }
+
+    public void removalNeverLeavesItsDirectory() throws Exception {
+        Path outside = Files.createDirectory(root.resolve("outside"));
+        Path precious = Files.createFile(outside.resolve("precious"));
+        Path unrequested = Files.createDirectory(data.resolve("pvc-3"));
+        Path mountPoint = Files.createDirectories(data.resolve("pvc-1/mount"));
+        commands.run("mount", "--bind", outside.toString(), mountPoint.toString());
+        Files.createSymbolicLink(data.resolve("pvc-1/link"), outside);
+        Files.createSymbolicLink(data.resolve("pvc-2"), outside);
+
+        request(
+                "../outside=Remove\n.=Remove\n=Remove\npvc-3/../../outside=Remove\npvc-3=remove\npvc-1=Remove\npvc-2=Remove");
+        try (var _ = openDirectories()) {
+            awaitResults("pvc-1=Removed\npvc-2=Removed");
+        }
+
+        assertTrue(Files.exists(precious));
+        try (var left = Files.list(data)) {
+            assertEquals(List.of(unrequested), left.toList());
+        }
+    }
+
+    @Override
+    public void close() {
+        node.close();
+    }
+}
