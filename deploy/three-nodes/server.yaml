@@ -154,6 +154,9 @@ etcd-bind: 127.0.0.1:2379
 # docs/kubernetes-compatibility.md lists them.
 # controllers: ["*", -ttl-after-finished-controller]
 
+# With fast, a lost node's pods run elsewhere within 15 s instead of 6 minutes. Read docs/high-availability.md first.
+# node-failover: standard
+
 # A node that has not renewed its Lease for this long becomes NotReady and is tainted. The second key applies to
 # nodes that never posted a status. A kubelet renews its Lease every 10 s.
 # node-monitor-grace-period: 50s

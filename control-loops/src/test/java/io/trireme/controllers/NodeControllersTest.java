@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 class NodeControllersTest {
     private final FakeCluster cluster = new FakeCluster();
@@ -84,6 +86,54 @@ class NodeControllersTest {
                     List.of(),
                     cluster.find(Node.class, "alive").orElseThrow().getSpec().getTaints());
         }
+    }
+
+    @Test
+    void fastFailoverAppliesOnlyToNodesWithAShortLease() {
+        for (String name : List.of("alive", "short", "long")) {
+            cluster.server.add(node(name));
+        }
+        for (var seconds : Map.of("short", 2, "long", 40).entrySet()) {
+            var lease = nodeLease(seconds.getKey());
+            lease.getSpec().setLeaseDurationSeconds(seconds.getValue());
+            cluster.server.add(lease);
+        }
+        var config =
+                ControllerManagerConfig.of("a", "PEM")
+                        .withNodeLifecycle(
+                                new NodeLifecycleConfig(
+                                        Duration.ofHours(1),
+                                        Duration.ofHours(1),
+                                        100,
+                                        Optional.of(Duration.ofSeconds(2))));
+        try (var _ = cluster.openManager(config)) {
+            eventually(
+                    () -> {
+                        shop.beat("alive");
+                        assertEquals(
+                                2,
+                                cluster.find(Node.class, "short")
+                                        .orElseThrow()
+                                        .getSpec()
+                                        .getTaints()
+                                        .size());
+                    });
+            assertEquals(
+                    List.of(),
+                    cluster.find(Node.class, "long").orElseThrow().getSpec().getTaints());
+            eventually(() -> assertEquals("2", requestedLeaseDuration("long")));
+        }
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
+            eventually(() -> assertEquals("none", requestedLeaseDuration("long")));
+        }
+    }
+
+    private String requestedLeaseDuration(String node) {
+        return cluster.find(Node.class, node)
+                .orElseThrow()
+                .getMetadata()
+                .getAnnotations()
+                .getOrDefault("trireme.io/lease-duration-seconds", "none");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.apiserver.metrics.SummingRegistry;
 import io.trireme.apiserver.registry.RegistryConfig;
 import io.trireme.apiserver.registry.ResourceApi;
+import io.trireme.apiserver.registry.admission.DefaultTolerations;
 import io.trireme.apiserver.server.ApiServer;
 import io.trireme.apiserver.server.ApiServerConfig;
 import io.trireme.apiserver.server.ApiServerParts;
@@ -258,6 +259,7 @@ public final class ControlPlane implements AutoCloseable {
                 .addKeyValue("address", address.orElse("none"))
                 .addKeyValue("advertise", advertise)
                 .log("endpoint of the Service kubernetes");
+        var failover = config.controllers().failover();
         return RegistryConfig.defaults()
                 .withServiceCidr(config.serviceCidr())
                 .withAdvertised(address, advertise.port())
@@ -266,6 +268,9 @@ public final class ControlPlane implements AutoCloseable {
                                 config.name(), HostName.find(), advertise.toString()))
                 .withAllowPrivileged(config.allowPrivileged())
                 .withFeatures(config.features())
+                .withTolerations(
+                        new DefaultTolerations(
+                                failover.notReadySeconds(), failover.unreachableSeconds()))
                 .withUpstream(
                         KubeletAccess.upstream(config),
                         KubeletAccess.kubelets(config, certificates))

@@ -11,6 +11,9 @@ public final class NodeAgentNames {
     /** With the value "true", it opts a kubelet-serving CSR in to automatic approval. */
     public static final String AUTO_APPROVE_ANNOTATION = "trireme.io/auto-approve";
 
+    /** On a Node: the seconds after which its Lease should expire, for fast node failover. */
+    public static final String LEASE_DURATION_ANNOTATION = "trireme.io/lease-duration-seconds";
+
     /** The domain of {@link #kubeletName}. It exists only in certificates, not in DNS. */
     public static final String KUBELET_DOMAIN = ".kubelet.trireme.internal";
 

@@ -3,6 +3,7 @@ package io.trireme.apiserver.registry;
 import static java.util.Objects.requireNonNull;
 
 import io.trireme.api.kinds.catalog.FeatureGate;
+import io.trireme.apiserver.registry.admission.DefaultTolerations;
 import io.trireme.apiserver.registry.connect.KubeletConfig;
 import io.trireme.apiserver.registry.service.ServiceNetwork;
 import io.trireme.apiserver.tokens.TokenIssuer;
@@ -23,6 +24,7 @@ import java.util.Set;
  * @param allowPrivileged whether pods may have privileged containers
  * @param features feature gates that are on
  * @param tokens who signs service account tokens; empty if nobody does
+ * @param tolerations those that new pods get
  */
 public record RegistryConfig(
         ServiceNetwork services,
@@ -31,7 +33,8 @@ public record RegistryConfig(
         Duration eventTtl,
         boolean allowPrivileged,
         Set<FeatureGate> features,
-        Optional<TokenIssuer> tokens) {
+        Optional<TokenIssuer> tokens,
+        DefaultTolerations tolerations) {
     public RegistryConfig {
         requireNonNull(services, "services");
         requireNonNull(endpoint, "endpoint");
@@ -41,6 +44,26 @@ public record RegistryConfig(
         if (!eventTtl.isPositive()) {
             throw new IllegalArgumentException("event ttl " + eventTtl);
         }
+    }
+
+    /** With Kubernetes' default tolerations. */
+    public RegistryConfig(
+            ServiceNetwork services,
+            Endpoint endpoint,
+            OtherServers others,
+            Duration eventTtl,
+            boolean allowPrivileged,
+            Set<FeatureGate> features,
+            Optional<TokenIssuer> tokens) {
+        this(
+                services,
+                endpoint,
+                others,
+                eventTtl,
+                allowPrivileged,
+                features,
+                tokens,
+                DefaultTolerations.STANDARD);
     }
 
     /**
@@ -113,7 +136,14 @@ public record RegistryConfig(
 
     private RegistryConfig with(ServiceNetwork changed) {
         return new RegistryConfig(
-                changed, endpoint, others, eventTtl, allowPrivileged, features, tokens);
+                changed,
+                endpoint,
+                others,
+                eventTtl,
+                allowPrivileged,
+                features,
+                tokens,
+                tolerations);
     }
 
     public RegistryConfig withAdvertised(Optional<String> address, int port) {
@@ -126,7 +156,14 @@ public record RegistryConfig(
 
     private RegistryConfig with(Endpoint changed) {
         return new RegistryConfig(
-                services, changed, others, eventTtl, allowPrivileged, features, tokens);
+                services,
+                changed,
+                others,
+                eventTtl,
+                allowPrivileged,
+                features,
+                tokens,
+                tolerations);
     }
 
     public RegistryConfig withUpstream(UpstreamConfig upstream, KubeletConfig kubelets) {
@@ -139,16 +176,24 @@ public record RegistryConfig(
 
     private RegistryConfig with(OtherServers changed) {
         return new RegistryConfig(
-                services, endpoint, changed, eventTtl, allowPrivileged, features, tokens);
+                services,
+                endpoint,
+                changed,
+                eventTtl,
+                allowPrivileged,
+                features,
+                tokens,
+                tolerations);
     }
 
     public RegistryConfig withAllowPrivileged(boolean allowed) {
-        return new RegistryConfig(services, endpoint, others, eventTtl, allowed, features, tokens);
+        return new RegistryConfig(
+                services, endpoint, others, eventTtl, allowed, features, tokens, tolerations);
     }
 
     public RegistryConfig withFeatures(Set<FeatureGate> on) {
         return new RegistryConfig(
-                services, endpoint, others, eventTtl, allowPrivileged, on, tokens);
+                services, endpoint, others, eventTtl, allowPrivileged, on, tokens, tolerations);
     }
 
     public RegistryConfig withTokens(TokenIssuer issuer) {
@@ -159,6 +204,12 @@ public record RegistryConfig(
                 eventTtl,
                 allowPrivileged,
                 features,
-                Optional.of(issuer));
+                Optional.of(issuer),
+                tolerations);
+    }
+
+    public RegistryConfig withTolerations(DefaultTolerations changed) {
+        return new RegistryConfig(
+                services, endpoint, others, eventTtl, allowPrivileged, features, tokens, changed);
     }
 }

@@ -148,7 +148,14 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         var namespaces = new ActiveNamespaces(caches.get(ActiveNamespaces.NAMESPACES), live);
         var admission =
                 AdmissionChain.standard(
-                        reader, live, namespaces, clock, authorizer, served, reviewers.all());
+                        reader,
+                        live,
+                        namespaces,
+                        config.tolerations(),
+                        clock,
+                        authorizer,
+                        served,
+                        reviewers.all());
         replies = new Replies(clock, replyMemory);
         var listing = new Listing(store, feed, nanoTime);
         catalog = new PresentCatalog(served, listing);

@@ -1,6 +1,7 @@
 package io.trireme.controllers.nodelifecycle;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * How nodes are watched.
@@ -9,9 +10,14 @@ import java.time.Duration;
  * @param startupGracePeriod the same for a node that never posted its status
  * @param evictionsPerSecond nodes per second and zone that get the taint that evicts their pods; 0
  *     for none
+ * @param fastGracePeriod for fast failover: nodes are asked for a Lease of this duration, and it is
+ *     the grace period of those that comply
  */
 public record NodeLifecycleConfig(
-        Duration gracePeriod, Duration startupGracePeriod, double evictionsPerSecond) {
+        Duration gracePeriod,
+        Duration startupGracePeriod,
+        double evictionsPerSecond,
+        Optional<Duration> fastGracePeriod) {
     /**
      * The grace period is Kubernetes' 50 s, because a stock kubelet needs up to 45 s to leave a
      * silent server. A new leader restarts the period, so an outage of the control plane takes no
@@ -30,13 +36,18 @@ public record NodeLifecycleConfig(
         }
     }
 
+    public NodeLifecycleConfig(
+            Duration gracePeriod, Duration startupGracePeriod, double evictionsPerSecond) {
+        this(gracePeriod, startupGracePeriod, evictionsPerSecond, Optional.empty());
+    }
+
     /**
      * From when on a silent node counts as down for its zone, though it keeps its pods for the rest
      * of the grace period. Nodes that stop together are noticed one after the other, and the first
      * shall not lose its pods before it is known how many they are. More than two renewals of a
      * Lease, as long as the grace period is four.
      */
-    Duration overdue() {
+    static Duration overdue(Duration gracePeriod) {
         return gracePeriod.multipliedBy(3).dividedBy(5);
     }
 
@@ -44,6 +55,7 @@ public record NodeLifecycleConfig(
         return new NodeLifecycleConfig(
                 changed,
                 changed.compareTo(startupGracePeriod) > 0 ? changed : startupGracePeriod,
-                evictionsPerSecond);
+                evictionsPerSecond,
+                fastGracePeriod);
     }
 }

@@ -1,5 +1,7 @@
 package io.trireme.controllers.nodelifecycle;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.Node;
@@ -8,6 +10,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
+import io.trireme.api.names.NodeAgentNames;
 import io.trireme.api.pod.PodStates;
 import io.trireme.api.pod.Timestamps;
 import io.trireme.api.pod.Tolerations;
@@ -26,11 +30,14 @@ import io.trireme.controllers.workload.NodeStates;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Watches over nodes: one key a node, looked at on each sign of life and when the next is due. */
@@ -54,7 +61,9 @@ public final class NodeLifecycleLoop {
      * clock's, so a node's clock does not matter, and a new leader gives each node its whole grace
      * period.
      */
-    private record Sign(Node node, String heartbeat, Instant seen) {}
+    private record Sign(Node node, String heartbeat, Instant seen, boolean fast) {}
+
+    private final Optional<HeartbeatFlow> flow;
 
     private final Map<String, Sign> signs = new ConcurrentHashMap<>();
 
@@ -68,6 +77,7 @@ public final class NodeLifecycleLoop {
         this.caches = caches;
         this.config = config;
         this.term = term;
+        this.flow = config.fastGracePeriod().map(HeartbeatFlow::new);
         this.nodes = term.client().resource(Node.class);
         this.pods = term.client().resource(Pod.class);
     }
@@ -106,7 +116,13 @@ public final class NodeLifecycleLoop {
                 NodeStates.condition(node, NodeConditions.READY).isPresent()
                         ? config.gracePeriod()
                         : config.startupGracePeriod();
-        Instant silentAt = sign(node, now).seen().plus(grace);
+        Sign sign = sign(node, now);
+        Instant silentAt = sign.seen().plus(grace);
+        if (sign.fast()) {
+            silentAt =
+                    Collections.min(
+                            List.of(silentAt, flow.orElseThrow().silentAt(sign.seen(), now)));
+        }
         Optional<RuntimeException> failure = Optional.empty();
         if (!silentAt.isAfter(now)) {
             node = silence(node, term.clock().instant());
@@ -126,12 +142,9 @@ public final class NodeLifecycleLoop {
 
     private Sign sign(Node node, Instant now) {
         String name = node.getMetadata().getName();
-        String lease =
-                caches.nodeLeases()
-                        .find(new ObjectKey(LEASES, name))
-                        .map(Lease::getSpec)
-                        .map(spec -> String.valueOf(spec.getRenewTime()))
-                        .orElse("");
+        Optional<LeaseSpec> spec =
+                caches.nodeLeases().find(new ObjectKey(LEASES, name)).map(Lease::getSpec);
+        String lease = spec.map(one -> String.valueOf(one.getRenewTime())).orElse("");
         // What this controller writes itself must not count as a sign of the node's life.
         String status =
                 NodeStates.condition(node, NodeConditions.READY)
@@ -143,10 +156,19 @@ public final class NodeLifecycleLoop {
             tell(node, "RegisteredNode", "Registered Node %s in Controller");
         } else if (before.heartbeat().equals(heartbeat)) {
             return before;
+        } else {
+            flow.ifPresent(all -> all.heard(now));
         }
-        var sign = new Sign(node, heartbeat, now);
+        var sign = new Sign(node, heartbeat, now, spec.filter(this::isShort).isPresent());
         signs.put(name, sign);
         return sign;
+    }
+
+    /** A stock kubelet, a hollow node and an older agent keep their long Lease and grace period. */
+    private boolean isShort(LeaseSpec lease) {
+        Integer seconds = lease.getLeaseDurationSeconds();
+        return seconds != null
+                && config.fastGracePeriod().filter(fast -> seconds <= fast.toSeconds()).isPresent();
     }
 
     private void tell(Node node, String reason, String what) {
@@ -230,22 +252,29 @@ public final class NodeLifecycleLoop {
         return inTurn;
     }
 
-    /** Writes taints and labels, if there is anything new. */
+    /** Writes taints, labels and the requested Lease duration, if there is anything new. */
     private void write(Node node, List<Taint> taints) throws InterruptedException {
         SortedMap<String, String> labels = NodeLabels.missing(node);
-        if (labels.isEmpty() && taints.equals(Tolerations.taints(node))) {
+        // In a merge patch, null removes the annotation.
+        String duration =
+                config.fastGracePeriod().map(fast -> String.valueOf(fast.toSeconds())).orElse(null);
+        boolean asked =
+                Objects.equals(
+                        duration,
+                        requireNonNullElse(node.getMetadata().getAnnotations(), Map.of())
+                                .get(NodeAgentNames.LEASE_DURATION_ANNOTATION));
+        if (asked && labels.isEmpty() && taints.equals(Tolerations.taints(node))) {
             return;
         }
-        Map<String, Object> patch =
-                Map.of(
-                        "metadata",
-                        Map.of(
-                                "resourceVersion",
-                                node.getMetadata().getResourceVersion(),
-                                "labels",
-                                labels),
-                        "spec",
-                        Map.of("taints", taints));
+        var metadata = new TreeMap<String, Object>();
+        metadata.put("resourceVersion", node.getMetadata().getResourceVersion());
+        metadata.put("labels", labels);
+        if (!asked) {
+            metadata.put(
+                    "annotations",
+                    Collections.singletonMap(NodeAgentNames.LEASE_DURATION_ANNOTATION, duration));
+        }
+        Map<String, Object> patch = Map.of("metadata", metadata, "spec", Map.of("taints", taints));
         Node _ =
                 nodes.patch(
                         ObjectKey.clusterScoped(node.getMetadata().getName()),
@@ -275,6 +304,11 @@ public final class NodeLifecycleLoop {
 
     private boolean isOverdue(Node node, Instant now) {
         Sign last = signs.get(node.getMetadata().getName());
-        return last != null && !last.seen().plus(config.overdue()).isAfter(now);
+        if (last == null) {
+            return false;
+        }
+        Duration grace =
+                config.fastGracePeriod().filter(_ -> last.fast()).orElse(config.gracePeriod());
+        return !last.seen().plus(NodeLifecycleConfig.overdue(grace)).isAfter(now);
     }
 }

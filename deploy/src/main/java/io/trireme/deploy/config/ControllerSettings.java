@@ -16,12 +16,14 @@ import java.util.TreeSet;
  * kube-controller-manager, and mean the same. Equal on all servers, since each may come to lead.
  *
  * @param disabled names of controllers that do not run
+ * @param failover how quickly pods leave a lost node
  */
 public record ControllerSettings(
         SortedSet<String> disabled,
         NodeLifecycleConfig nodeLifecycle,
         PodGcConfig podGc,
-        AutoscalerConfig autoscaler) {
+        AutoscalerConfig autoscaler,
+        NodeFailover failover) {
     private static final String CONTROLLERS = "controllers";
     private static final String ALL = "*";
     private static final String GRACE_PERIOD = "node-monitor-grace-period";
@@ -36,12 +38,23 @@ public record ControllerSettings(
         disabled = Collections.unmodifiableSortedSet(new TreeSet<>(disabled));
     }
 
+    /** With standard node failover. */
+    public ControllerSettings(
+            SortedSet<String> disabled,
+            NodeLifecycleConfig nodeLifecycle,
+            PodGcConfig podGc,
+            AutoscalerConfig autoscaler) {
+        this(disabled, nodeLifecycle, podGc, autoscaler, NodeFailover.STANDARD);
+    }
+
     static ControllerSettings load(Settings settings) {
+        var failover = NodeFailover.load(settings);
         return new ControllerSettings(
                 disabled(settings.texts(CONTROLLERS)),
-                nodeLifecycle(settings),
+                nodeLifecycle(settings, failover),
                 podGc(settings),
-                autoscaler(settings));
+                autoscaler(settings),
+                failover);
     }
 
     /**
@@ -79,7 +92,7 @@ public record ControllerSettings(
         return disabled;
     }
 
-    private static NodeLifecycleConfig nodeLifecycle(Settings settings) {
+    private static NodeLifecycleConfig nodeLifecycle(Settings settings, NodeFailover failover) {
         var usual = NodeLifecycleConfig.DEFAULT;
         // A configuration that was valid with the earlier default stays valid.
         Duration givenStartup = settings.duration(STARTUP_GRACE_PERIOD, usual.gracePeriod());
@@ -104,7 +117,8 @@ public record ControllerSettings(
                 grace,
                 startup,
                 settings.decimal(
-                        "node-eviction-rate", usual.evictionsPerSecond(), 0, EVICTION_RATE_MAX));
+                        "node-eviction-rate", usual.evictionsPerSecond(), 0, EVICTION_RATE_MAX),
+                failover.fastGracePeriod());
     }
 
     private static PodGcConfig podGc(Settings settings) {

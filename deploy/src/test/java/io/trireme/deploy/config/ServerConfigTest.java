@@ -265,6 +265,18 @@ final class ServerConfigTest {
     }
 
     @Test
+    void fastFailoverSetsDefaultsThatOtherKeysOverride() throws IOException {
+        var fast =
+                load(GOOD, "--node-failover=fast", "--default-not-ready-toleration-seconds=7")
+                        .controllers();
+        assertEquals(Optional.of(Duration.ofSeconds(8)), fast.nodeLifecycle().fastGracePeriod());
+        assertEquals(new NodeFailover(Optional.of(Duration.ofSeconds(8)), 7, 2), fast.failover());
+        assertEquals(
+                new NodeFailover(Optional.empty(), 300, 300), load(GOOD).controllers().failover());
+        assertTrue(refusal(GOOD, "--node-failover=quick").contains("must be standard or fast"));
+    }
+
+    @Test
     void timesAndRatesThatCannotWorkAreRefused() {
         assertTrue(refusal(GOOD, "--node-monitor-grace-period=0s").contains("from 1s to 24h"));
         assertTrue(

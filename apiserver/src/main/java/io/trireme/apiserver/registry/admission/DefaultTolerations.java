@@ -6,11 +6,12 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
 
-/** Pods stay on a node for five minutes after it became not ready or unreachable. */
-public final class DefaultTolerations implements Admission {
-    private static final int SECONDS = 300;
-    private static final List<String> TAINTS =
-            List.of("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable");
+/** The time for which pods stay on a node that is not ready or unreachable, unless they say. */
+public record DefaultTolerations(int notReadySeconds, int unreachableSeconds) implements Admission {
+    public static final DefaultTolerations STANDARD = new DefaultTolerations(300, 300);
+
+    private static final String NOT_READY = "node.kubernetes.io/not-ready";
+    private static final List<String> TAINTS = List.of(NOT_READY, "node.kubernetes.io/unreachable");
 
     @Override
     public void admit(AdmissionRequest request) {
@@ -29,7 +30,9 @@ public final class DefaultTolerations implements Admission {
                         .put("key", taint)
                         .put("operator", "Exists")
                         .put("effect", "NoExecute")
-                        .put("tolerationSeconds", SECONDS);
+                        .put(
+                                "tolerationSeconds",
+                                taint.equals(NOT_READY) ? notReadySeconds : unreachableSeconds);
             }
         }
     }
