@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDR;
 import io.trireme.api.pem.Pem;
+import io.trireme.api.pod.Amounts;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ListOptions;
@@ -37,6 +38,11 @@ import io.trireme.node.agent.BootstrapToken;
 import io.trireme.node.agent.CaHash;
 import io.trireme.node.agent.JoinConfig;
 import io.trireme.node.agent.JoinConfig.TokenSource;
+import io.trireme.node.kubelet.KubeletPolicy;
+import io.trireme.node.kubelet.eviction.EvictionConfig;
+import io.trireme.node.kubelet.image.ImageGcConfig;
+import io.trireme.node.kubelet.pod.Sysctls;
+import io.trireme.node.kubelet.shutdown.ShutdownConfig;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,6 +79,14 @@ import javax.net.ssl.SSLSocket;
 
 /** Agents join a real control plane. None of them runs a part that changes the machine. */
 final class AgentIT {
+    private static final KubeletPolicy UNUSED_POLICY =
+            new KubeletPolicy(
+                    Optional.empty(),
+                    new EvictionConfig(List.of(), Duration.ZERO, Duration.ZERO),
+                    Amounts.NONE,
+                    new ImageGcConfig(100, 80, Duration.ZERO, Duration.ZERO),
+                    new ShutdownConfig(Duration.ZERO, Duration.ZERO),
+                    Sysctls.SAFE_ONLY);
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final TokenSource NO_TOKEN = Optional::empty;
 
@@ -112,7 +126,8 @@ final class AgentIT {
                         Map.of(),
                         List.of(),
                         110,
-                        10250),
+                        10250,
+                        UNUSED_POLICY),
                 data.resolve("cni"),
                 data.resolve("volumes"),
                 new AgentConfig.DnsSettings(Optional.empty(), "cluster.local", Optional.empty()),

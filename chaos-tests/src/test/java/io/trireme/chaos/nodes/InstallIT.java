@@ -38,6 +38,10 @@ final class InstallIT {
             true
             """;
 
+    /** The machines share a disk that may be nearly full, and cannot pull their images again. */
+    private static final String NO_EVICTION =
+            " --agent-arg=--eviction-hard= --agent-arg=--image-gc-high-threshold=100";
+
     private static EmptyMachines machines;
     private static String joinServer;
     private static String joinWorker;
@@ -47,14 +51,14 @@ final class InstallIT {
         machines = EmptyMachines.boot();
         long start = System.nanoTime();
         var printed =
-                succeed(FIRST, "trireme init")
+                succeed(FIRST, "trireme init" + NO_EVICTION)
                         .lines()
                         .map(String::strip)
                         .filter(line -> line.startsWith("trireme join "))
                         .toList();
         assertEquals(2, printed.size(), printed::toString);
-        joinServer = printed.getFirst();
-        joinWorker = printed.getLast();
+        joinServer = printed.getFirst() + NO_EVICTION;
+        joinWorker = printed.getLast() + NO_EVICTION;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var second = threads.submit(() -> succeed("node-2", joinServer));
             succeed(THIRD, joinServer);

@@ -12,6 +12,7 @@ import io.trireme.node.agent.BootstrapToken;
 import io.trireme.node.agent.CaHash;
 import io.trireme.node.agent.JoinConfig;
 
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
@@ -160,6 +161,8 @@ final class AgentOptions {
             description = "parts not to run: kubelet, network, proxy, dns")
     private List<String> disabled = List.of();
 
+    @Mixin private KubeletPolicyOptions policy;
+
     /**
      * @throws ConfigException or AgentConfigException if a value is invalid
      */
@@ -179,7 +182,8 @@ final class AgentOptions {
                         nodeLabels,
                         taints.stream().map(AgentOptions::taint).toList(),
                         maxPods,
-                        port),
+                        port,
+                        policy.policy(dataDirectory)),
                 cniConfigDirectory.toAbsolutePath(),
                 localVolumesDirectory,
                 new AgentConfig.DnsSettings(
@@ -288,7 +292,7 @@ final class AgentOptions {
                 .orElseThrow(() -> invalid("--disable", name, "kubelet, network, proxy or dns"));
     }
 
-    private static ConfigException invalid(String option, String value, String expected) {
+    static ConfigException invalid(String option, String value, String expected) {
         return new ConfigException(option + " has \"" + value + "\", but must be " + expected);
     }
 }

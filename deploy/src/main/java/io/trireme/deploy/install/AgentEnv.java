@@ -26,7 +26,7 @@ record AgentEnv(String servers, String caHash, List<String> options) {
     static AgentEnv of(HostPort server, CaHash caHash, MachineSpec machine) {
         for (String argument : machine.agentArguments()) {
             // systemd splits the options at spaces, and interprets quotes and backslashes.
-            if (!argument.matches("[\\w@+=:,./-]+")) {
+            if (!argument.matches("[\\w@+=:,./<%*-]+")) {
                 throw new ConfigException(
                         "--agent-arg \""
                                 + argument

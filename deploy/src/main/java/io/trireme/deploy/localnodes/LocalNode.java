@@ -181,6 +181,10 @@ final class LocalNode {
                         "--ca-hash=" + caHash,
                         "--data-dir=" + NodeFiles.AGENT_DATA,
                         "--node-name=" + name,
+                        // The node shares the machine's disk and memory, and cannot pull its images
+                        // again.
+                        "--eviction-hard=",
+                        "--image-gc-high-threshold=100",
                         "--node-ip=" + addresses.node(name),
                         "--cluster-dns=" + AddressPlan.DNS_SERVICE));
     }

@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Taint;
+import io.trireme.api.pod.Amounts;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.node.agent.AgentConfig;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import picocli.CommandLine;
 
@@ -17,6 +20,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 final class AgentOptionsTest {
@@ -48,6 +52,49 @@ final class AgentOptionsTest {
                         new Taint("NoExecute", "spot", null, null)),
                 config.kubelet().taints());
         assertEquals(Set.of(AgentConfig.Part.PROXY, AgentConfig.Part.DNS), config.disabled());
+    }
+
+    @Test
+    void reservationsAndHardThresholdsAreNotAllocatable() throws IOException {
+        var capacity = new Amounts(new TreeMap<>(Map.of("ephemeral-storage", 1000L)));
+        var policy =
+                parse("--kube-reserved=cpu=200m,memory=1Gi", "--system-reserved=cpu=1")
+                        .kubelet()
+                        .policy();
+        assertEquals(
+                Map.of("cpu", 1200L, "memory", 1124L << 20, "ephemeral-storage", 100L),
+                policy.unallocatable(capacity).byName());
+        assertEquals(
+                List.of(),
+                parse("--eviction-hard=", "--image-gc-high-threshold=100")
+                        .kubelet()
+                        .policy()
+                        .eviction()
+                        .thresholds());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--eviction-hard=memory<1Gi",
+                "--eviction-hard=memory.available>1Gi",
+                "--eviction-hard=memory.available<101%",
+                "--eviction-hard=memory.available<-1",
+                "--eviction-hard=memory.available<1GB",
+                "--eviction-soft=memory.available<1Gi",
+                "--eviction-soft-grace-period=memory.available=30",
+                "--eviction-pressure-transition-period=-1s",
+                "--kube-reserved=gpu=1",
+                "--system-reserved=cpu=-1",
+                "--image-gc-low-threshold=90",
+                "--image-maximum-gc-age=1m",
+                "--shutdown-grace-period-critical-pods=10s",
+                "--allowed-unsafe-sysctls=vm.swappiness",
+                "--allowed-unsafe-sysctls=kernel.*"
+            })
+    void invalidKubeletOptionIsNamed(String option) {
+        var failure = assertThrows(ConfigException.class, () -> parse(option));
+        assertTrue(failure.getMessage().contains(option.split("=", 2)[0]), failure.getMessage());
     }
 
     @Test

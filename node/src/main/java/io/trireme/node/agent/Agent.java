@@ -20,6 +20,7 @@ import io.trireme.node.kubelet.logs.LogRotator;
 import io.trireme.node.kubelet.server.KubeletReports;
 import io.trireme.node.kubelet.server.KubeletServer;
 import io.trireme.node.kubelet.server.KubeletServerConfig;
+import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
@@ -161,7 +162,16 @@ public final class Agent implements AutoCloseable {
                         settings.taints(),
                         settings.maxPods(),
                         settings.port());
-        var kubelet = add(Kubelet.open(kubeletConfig, node, runtime));
+        Machine.read(kubeletConfig.rootDirectory(), settings.maxPods())
+                .findExceeded(settings.policy().reserved())
+                .ifPresent(
+                        resource -> {
+                            throw new AgentConfigException(
+                                    "--kube-reserved and --system-reserved leave no "
+                                            + resource
+                                            + " for pods");
+                        });
+        var kubelet = add(Kubelet.open(kubeletConfig, settings.policy(), node, runtime));
         add(LogRotator.open(runtime));
         add(
                 LocalVolumeDirectories.open(

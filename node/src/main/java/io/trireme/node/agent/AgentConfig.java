@@ -2,6 +2,7 @@ package io.trireme.node.agent;
 
 import io.fabric8.kubernetes.api.model.Taint;
 import io.trireme.api.names.Names;
+import io.trireme.node.kubelet.KubeletPolicy;
 
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -50,7 +51,8 @@ public record AgentConfig(
             Map<String, String> nodeLabels,
             List<Taint> taints,
             int maxPods,
-            int port) {
+            int port,
+            KubeletPolicy policy) {
         public KubeletSettings {
             nodeLabels = Collections.unmodifiableSortedMap(new TreeMap<>(nodeLabels));
             taints = List.copyOf(taints);

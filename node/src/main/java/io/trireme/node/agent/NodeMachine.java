@@ -7,6 +7,7 @@ import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.GrpcContainerRuntime;
 import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.logs.LogLinks;
 import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.kubelet.volume.VolumeManager;
 import io.trireme.node.linux.Commands;
@@ -72,12 +73,15 @@ public final class NodeMachine {
                 });
         Path logs = config.kubelet().podLogsDirectory();
         if (Files.isDirectory(logs)) {
-            try (var pods = Files.newDirectoryStream(logs, "*_*_*-*-*-*-*")) {
+            try (var pods =
+                    Files.newDirectoryStream(
+                            logs, "*_*_{*-*-*-*-*," + "[0-9a-f]".repeat(32) + "}")) {
                 for (Path pod : pods) {
                     run("rm", "-rf", "--one-file-system", "--", pod.toString());
                 }
             }
         }
+        new LogLinks(logs).removeDangling();
     }
 
     private void forEachPod(PodTask task) throws IOException, InterruptedException {

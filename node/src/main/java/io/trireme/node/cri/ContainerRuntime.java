@@ -81,6 +81,11 @@ public interface ContainerRuntime {
 
     Optional<Cri.Image> findImage(String reference) throws InterruptedException;
 
+    /** The image of sandboxes, if the runtime reports it as containerd 1.x does. */
+    Optional<String> findSandboxImage() throws InterruptedException;
+
+    void removeImage(String id) throws InterruptedException;
+
     /** Pulls an image, and returns its id or digest. */
     String pullImage(Cri.PullImageRequest request) throws InterruptedException;
 }

@@ -1,5 +1,7 @@
 package io.trireme.node.cri;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -7,6 +9,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.trireme.api.codec.Json;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.cri.v1.ImageServiceGrpc;
 import io.trireme.node.cri.v1.RuntimeServiceGrpc;
@@ -230,6 +233,22 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
         return find(() -> imageService(READ_TIMEOUT).imageStatus(request))
                 .filter(Cri.ImageStatusResponse::hasImage)
                 .map(Cri.ImageStatusResponse::getImage);
+    }
+
+    @Override
+    public Optional<String> findSandboxImage() throws InterruptedException {
+        var request = Cri.StatusRequest.newBuilder().setVerbose(true).build();
+        String config = call(() -> reading().status(request)).getInfoOrDefault("config", "{}");
+        return Json.parse(config.getBytes(UTF_8)).path("sandboxImage").stringValueOpt();
+    }
+
+    @Override
+    public void removeImage(String id) throws InterruptedException {
+        var request =
+                Cri.RemoveImageRequest.newBuilder()
+                        .setImage(Cri.ImageSpec.newBuilder().setImage(id))
+                        .build();
+        var _ = call(() -> imageService(PULL_TIMEOUT).removeImage(request));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.trireme.node.kubelet;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.Amounts;
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
@@ -12,6 +13,7 @@ import io.trireme.node.kubelet.runtime.RuntimeMonitor;
 import io.trireme.node.kubelet.stats.NodeStatistics;
 import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.status.NodeStatusReporter;
+import io.trireme.node.kubelet.worker.NodeView;
 import io.trireme.node.kubelet.worker.PodWorkers;
 
 import java.nio.file.Path;
@@ -25,21 +27,27 @@ public final class Kubelet implements RunningPods, AutoCloseable {
     private final PodWorkers workers;
     private final NodeStatusReporter reporter;
     private final NodeStatistics statistics;
+    private final Housekeeping housekeeping;
 
     private Kubelet(
             RuntimeMonitor monitor,
             PodWorkers workers,
             NodeStatusReporter reporter,
-            NodeStatistics statistics) {
+            NodeStatistics statistics,
+            Housekeeping housekeeping) {
         this.monitor = monitor;
         this.workers = workers;
         this.reporter = reporter;
         this.statistics = statistics;
+        this.housekeeping = housekeeping;
     }
 
     /** Returns at once. Pods are synced as soon as the API server and the runtime respond. */
     public static Kubelet open(
-            KubeletConfig config, NodeContext context, ContainerRuntime runtime) {
+            KubeletConfig config,
+            KubeletPolicy policy,
+            NodeContext context,
+            ContainerRuntime runtime) {
         var machine = Machine.read(config.rootDirectory(), config.maxPods());
         Informer<Node> node =
                 context.informers()
@@ -47,7 +55,15 @@ public final class Kubelet implements RunningPods, AutoCloseable {
                                 Node.class,
                                 InformerOptions.fields("metadata.name=" + context.nodeName()));
         var monitor = new RuntimeMonitor(runtime, context.metrics());
-        var workers = new PodWorkers(config, context, runtime, monitor, node, machine.capacity());
+        var capacity = Amounts.of(machine.capacity());
+        var allocatable = machine.capacityLess(policy.unallocatable(capacity));
+        var reporter =
+                new NodeStatusReporter(
+                        config, context, runtime, monitor, node, machine, allocatable);
+        var view =
+                new NodeView(
+                        policy, capacity, allocatable, Path.of("/sys/fs/cgroup"), node, reporter);
+        var workers = new PodWorkers(config, context, runtime, monitor, view);
         var statistics =
                 new NodeStatistics(
                         new NodeStatistics.Sources(
@@ -59,11 +75,13 @@ public final class Kubelet implements RunningPods, AutoCloseable {
                                 workers.directories()),
                         context.clock(),
                         System::nanoTime);
-        var reporter = new NodeStatusReporter(config, context, runtime, monitor, node, machine);
+        var housekeeping =
+                new Housekeeping(policy, context, runtime, workers, reporter, statistics);
         monitor.start(workers::runtimeChanged, reporter::wake);
         workers.start();
         reporter.start();
-        return new Kubelet(monitor, workers, reporter, statistics);
+        housekeeping.start();
+        return new Kubelet(monitor, workers, reporter, statistics, housekeeping);
     }
 
     /** The reasons for which the node cannot run pods; empty when it is healthy. */
@@ -101,6 +119,7 @@ public final class Kubelet implements RunningPods, AutoCloseable {
 
     @Override
     public void close() {
+        housekeeping.close();
         reporter.close();
         statistics.close();
         workers.close();

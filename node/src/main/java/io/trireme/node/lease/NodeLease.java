@@ -12,6 +12,11 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** A node's Lease in {@code kube-node-lease}, which is its heartbeat (KEP-589). For one thread. */
 public final class NodeLease {
@@ -33,6 +38,31 @@ public final class NodeLease {
 
     /** Renews the Lease, or creates it. The Node with this uid owns it. */
     public void renew(String nodeUid) throws InterruptedException {
+        renew(nodeUid, DURATION_SECONDS);
+    }
+
+    /** Renews the Lease within the timing's timeout. */
+    public void renew(String nodeUid, LeaseTiming timing) throws InterruptedException {
+        Callable<Boolean> renewal =
+                () -> {
+                    renew(nodeUid, (int) timing.duration().toSeconds());
+                    return true;
+                };
+        try (var thread = Executors.newVirtualThreadPerTaskExecutor()) {
+            var _ =
+                    thread.invokeAny(
+                            List.of(renewal), timing.timeout().toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            throw new IllegalStateException(
+                    "no response within " + timing.timeout().toMillis() + " ms", e);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : new IllegalStateException(e);
+        }
+    }
+
+    private void renew(String nodeUid, int durationSeconds) throws InterruptedException {
         Optional<Lease> stored = known.isPresent() ? known : leases.find(NAMESPACE, nodeName);
         known = Optional.empty();
         Lease lease = stored.orElseGet(this::empty);
@@ -44,7 +74,7 @@ public final class NodeLease {
         lease.getMetadata().setOwnerReferences(List.of(owner));
         lease.setSpec(new LeaseSpec());
         lease.getSpec().setHolderIdentity(nodeName);
-        lease.getSpec().setLeaseDurationSeconds(DURATION_SECONDS);
+        lease.getSpec().setLeaseDurationSeconds(durationSeconds);
         lease.getSpec().setRenewTime(ZonedDateTime.ofInstant(clock.instant(), ZoneOffset.UTC));
         known = Optional.of(stored.isPresent() ? leases.update(lease) : leases.create(lease));
     }

@@ -28,11 +28,12 @@ public final class PodCgroups {
 
     /**
      * @param mount usually {@code /sys/fs/cgroup}
+     * @param nodeLimits of all pods together
      * @param systemd whether the runtime uses systemd's names
      */
-    public PodCgroups(Path mount, long nodeMillicores, BooleanSupplier systemd) {
+    public PodCgroups(Path mount, ResourceLimits nodeLimits, BooleanSupplier systemd) {
         this.files = new CgroupFileSystem(mount);
-        this.nodeLimits = ResourceLimits.of(nodeMillicores, 0, 0);
+        this.nodeLimits = nodeLimits;
         this.systemd = systemd;
     }
 

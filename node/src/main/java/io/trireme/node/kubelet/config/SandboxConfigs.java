@@ -1,11 +1,14 @@
 package io.trireme.node.kubelet.config;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.Amounts;
+import io.trireme.api.pod.PodResources;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.env.ContainerConfigException;
 import io.trireme.node.kubelet.pod.HostPort;
 import io.trireme.node.kubelet.pod.PodNames;
+import io.trireme.node.kubelet.pod.ResourceLimits;
 import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.kubelet.pod.Sysctls;
 
@@ -43,14 +46,34 @@ public final class SandboxConfigs {
             config.setHostname(kernelHostname(pod, kubelet.clusterDomain()));
             HostPort.of(pod).forEach(port -> config.addPortMappings(mapping(port)));
         }
+        var overhead = Amounts.of(pod.getSpec().getOverhead());
         var linux =
                 Cri.LinuxPodSandboxConfig.newBuilder()
                         .setCgroupParent(placement.cgroupParent())
+                        .setOverhead(resources(overhead, overhead))
+                        .setResources(
+                                resources(
+                                        PodResources.requests(pod).minus(overhead),
+                                        PodResources.limits(pod).minus(overhead)))
                         .setSecurityContext(SecurityContexts.ofSandbox(pod));
         for (var sysctl : SecurityContexts.podContext(pod).getSysctls()) {
             linux.putSysctls(Sysctls.dotted(sysctl.getName()), sysctl.getValue());
         }
         return config.setLinux(linux).build();
+    }
+
+    private static Cri.LinuxContainerResources resources(Amounts requests, Amounts limits) {
+        var values =
+                ResourceLimits.of(
+                        requests.amount(Amounts.CPU),
+                        limits.amount(Amounts.CPU),
+                        limits.amount(Amounts.MEMORY));
+        return Cri.LinuxContainerResources.newBuilder()
+                .setCpuShares(values.cpuShares())
+                .setCpuPeriod(ResourceLimits.CPU_PERIOD_MICROS)
+                .setCpuQuota(values.cpuQuotaMicros())
+                .setMemoryLimitInBytes(values.memoryBytes())
+                .build();
     }
 
     private static String kernelHostname(Pod pod, String clusterDomain) {

@@ -18,6 +18,7 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.node.NodeContext;
+import io.trireme.node.kubelet.pod.PodOrigin;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
 
 import java.time.Duration;
@@ -87,7 +88,10 @@ public final class ContainerEnvironment {
     }
 
     private Map<String, String> serviceVariables(Pod pod) throws InterruptedException {
-        if (!services.hasSynced() && !services.awaitRevision("0", SERVICES_WAIT)) {
+        // A static pod must start without an API server.
+        if (!services.hasSynced()
+                && !services.awaitRevision("0", SERVICES_WAIT)
+                && !PodOrigin.isStatic(pod)) {
             throw new ContainerConfigException(
                     "services have not yet been read at least once, cannot construct envvars");
         }

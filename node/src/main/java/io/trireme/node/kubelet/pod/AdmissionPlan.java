@@ -25,8 +25,7 @@ import java.util.TreeMap;
 public record AdmissionPlan(Node node, Amounts allocatable, List<Pod> others) {
     /** The reason to reject a new pod, in Kubernetes' words. */
     public Optional<Problem> findRejection(Pod pod) {
-        return Sysctls.findForbidden(pod.getSpec())
-                .or(() -> findWrongOs(pod))
+        return findWrongOs(pod)
                 .or(() -> findShortage(pod))
                 .or(() -> findFailedPredicate(pod))
                 .map(why -> new Problem(why.reason(), "Pod was rejected: " + why.message()));

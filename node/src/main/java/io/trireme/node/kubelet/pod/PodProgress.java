@@ -13,7 +13,7 @@ import java.util.Set;
  * @param mustRestart the ids of containers that were stopped in order to be restarted
  * @param stoppedSandboxes the ids of sandboxes whose network is known to be released
  * @param waiting by container name, why its last start did not succeed
- * @param failure why the kubelet fails the pod: it was rejected or passed its deadline
+ * @param failure why the kubelet fails the pod: it was rejected, terminated or passed its deadline
  */
 public record PodProgress(
         Map<String, ProbeState> probes,

@@ -86,7 +86,16 @@ public record PodStatusPlan(String nodeAddress, String runtimeName) {
         merged.setContainerStatuses(computed.getContainerStatuses());
         merged.setEphemeralContainerStatuses(computed.getEphemeralContainerStatuses());
         merged.getConditions()
-                .removeIf(condition -> PodConditions.OWNED.contains(condition.getType()));
+                .removeIf(
+                        condition ->
+                                PodConditions.OWNED.contains(condition.getType())
+                                        || computed.getConditions().stream()
+                                                .anyMatch(
+                                                        own ->
+                                                                own.getType()
+                                                                        .equals(
+                                                                                condition
+                                                                                        .getType())));
         merged.getConditions().addAll(computed.getConditions());
         return merged;
     }

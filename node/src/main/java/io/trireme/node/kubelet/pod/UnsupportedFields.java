@@ -57,14 +57,7 @@ public final class UnsupportedFields {
                     unenforcedLimits(
                             container.fieldPath(), ResourceLimits.requirements(container.spec())));
         }
-        for (var volume : pod.getSpec().getVolumes()) {
-            var emptyDir = volume.getEmptyDir();
-            if (emptyDir != null
-                    && emptyDir.getSizeLimit() != null
-                    && !"Memory".equals(emptyDir.getMedium())) {
-                fields.add("spec.volumes{" + volume.getName() + "}.emptyDir.sizeLimit");
-            }
-        }
+
         for (String key :
                 List.of("kubernetes.io/ingress-bandwidth", "kubernetes.io/egress-bandwidth")) {
             if (pod.getMetadata().getAnnotations().containsKey(key)) {
@@ -76,7 +69,7 @@ public final class UnsupportedFields {
 
     private static List<String> unenforcedLimits(String path, ResourceRequirements resources) {
         return resources.getLimits().keySet().stream()
-                .filter(name -> name.equals("ephemeral-storage") || name.startsWith("hugepages-"))
+                .filter(name -> name.startsWith("hugepages-"))
                 .map(name -> path + ".resources.limits." + name)
                 .toList();
     }

@@ -67,6 +67,16 @@ public final class NodeStatistics implements SummaryProvider, AutoCloseable {
                 node(proc.findNetwork("self", now), nodeFs, imageFs, proc.findRlimit(now)), pods);
     }
 
+    /** The node's part of the summary. Its cost does not grow with the pods. */
+    public NodeStats node() throws IOException, InterruptedException {
+        Instant now = clock.instant();
+        return node(
+                Optional.empty(),
+                FileSystems.find(sources.kubeletRoot(), now),
+                new RuntimeSurvey(sources.runtime()).findImageFs(now),
+                proc.findRlimit(now));
+    }
+
     /** A summary with nothing but CPU and memory. It is cheap, and works without the runtime. */
     public Summary cpuAndMemory() throws IOException, InterruptedException {
         var runtime = new RuntimeSurvey(sources.runtime());

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fabric8.kubernetes.api.model.NodeSystemInfo;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.trireme.api.pod.Amounts;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,21 +25,6 @@ import java.util.regex.Pattern;
  */
 public record Machine(Map<String, Quantity> capacity, NodeSystemInfo info) {
     private static final String KUBELET_VERSION = "v1.36.2+trireme";
-
-    /** The resources that are running out. The kubelet reports them; it evicts nothing yet. */
-    record Pressure(boolean memory, boolean disk, boolean pids) {
-        private static final long MEMORY_KIB_MIN = 100 << 10;
-        private static final long DISK_BYTES_MIN = 100 << 20;
-        private static final long PIDS_MIN = 100;
-
-        static Pressure read(Path rootDirectory) {
-            long threads = number("/proc/loadavg", "/(\\d+)");
-            return new Pressure(
-                    number("/proc/meminfo", "MemAvailable:\\s+(\\d+)") < MEMORY_KIB_MIN,
-                    rootDirectory.toFile().getUsableSpace() < DISK_BYTES_MIN,
-                    number("/proc/sys/kernel/pid_max", "(\\d+)") - threads < PIDS_MIN);
-        }
-    }
 
     /** Reads the facts, and creates the kubelet's directory. */
     public static Machine read(Path rootDirectory, int maxPods) {
@@ -69,6 +55,32 @@ public record Machine(Map<String, Quantity> capacity, NodeSystemInfo info) {
         info.setKubeletVersion(KUBELET_VERSION);
         info.setKubeProxyVersion("");
         return new Machine(Collections.unmodifiableMap(capacity), info);
+    }
+
+    /** The capacity less the given amounts, and never negative. */
+    public Map<String, Quantity> capacityLess(Amounts withheld) {
+        var rest = new TreeMap<>(capacity);
+        withheld.byName()
+                .forEach(
+                        (name, amount) -> {
+                            long left = Math.max(0, Amounts.of(capacity).amount(name) - amount);
+                            if (amount > 0) {
+                                rest.put(
+                                        name,
+                                        quantity(
+                                                name.equals(Amounts.CPU)
+                                                        ? left + "m"
+                                                        : left / 1024 + "Ki"));
+                            }
+                        });
+        return Collections.unmodifiableMap(rest);
+    }
+
+    /** A resource of which a reservation would leave nothing. */
+    public Optional<String> findExceeded(Amounts reserved) {
+        return reserved.byName().keySet().stream()
+                .filter(name -> reserved.amount(name) >= Amounts.of(capacity).amount(name))
+                .findFirst();
     }
 
     /** In the form that the API server stores, so that an unchanged status compares equal. */

@@ -11,12 +11,15 @@ import io.fabric8.kubernetes.api.model.NodeDaemonEndpoints;
 import io.fabric8.kubernetes.api.model.NodeSpec;
 import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.KubeletConfig;
+import io.trireme.node.kubelet.pod.NodeState;
 import io.trireme.node.kubelet.pod.Problem;
 import io.trireme.node.kubelet.runtime.RuntimeHealth;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +28,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The Node object and the status that the kubelet wants. Pure. */
-record NodeStatusPlan(String name, String address, KubeletConfig config, Machine machine) {
+record NodeStatusPlan(
+        String name,
+        String address,
+        KubeletConfig config,
+        Machine machine,
+        Map<String, Quantity> allocatable) {
     private static final int IMAGES_MAX = 50;
     private static final int IMAGE_NAMES_MAX = 5;
 
@@ -57,12 +65,13 @@ record NodeStatusPlan(String name, String address, KubeletConfig config, Machine
     NodeStatus status(
             NodeStatus stored,
             RuntimeHealth health,
-            Machine.Pressure pressure,
+            NodeState state,
             Optional<List<Cri.Image>> images,
             String now) {
         var status = ObjectCodec.copy(stored);
         status.getCapacity().putAll(machine.capacity());
-        status.setAllocatable(status.getCapacity());
+        status.setAllocatable(new TreeMap<>(status.getCapacity()));
+        status.getAllocatable().putAll(allocatable);
         status.setAddresses(
                 List.of(new NodeAddress(address, "InternalIP"), new NodeAddress(name, "Hostname")));
         status.setDaemonEndpoints(new NodeDaemonEndpoints(new DaemonEndpoint(config.port())));
@@ -80,28 +89,32 @@ record NodeStatusPlan(String name, String address, KubeletConfig config, Machine
         images.ifPresent(present -> status.setImages(largest(present)));
         var conditions = new Conditions(status.getConditions(), now);
         conditions.set(
-                "MemoryPressure",
-                pressure.memory(),
+                NodeState.MEMORY_PRESSURE,
+                state.pressure().contains(NodeState.MEMORY_PRESSURE),
                 new Problem(
                         "KubeletHasInsufficientMemory",
                         "kubelet has insufficient memory available"),
                 new Problem(
                         "KubeletHasSufficientMemory", "kubelet has sufficient memory available"));
         conditions.set(
-                "DiskPressure",
-                pressure.disk(),
+                NodeState.DISK_PRESSURE,
+                state.pressure().contains(NodeState.DISK_PRESSURE),
                 new Problem("KubeletHasDiskPressure", "kubelet has disk pressure"),
                 new Problem("KubeletHasNoDiskPressure", "kubelet has no disk pressure"));
         conditions.set(
-                "PIDPressure",
-                pressure.pids(),
+                NodeState.PID_PRESSURE,
+                state.pressure().contains(NodeState.PID_PRESSURE),
                 new Problem("KubeletHasInsufficientPID", "kubelet has insufficient PID available"),
                 new Problem("KubeletHasSufficientPID", "kubelet has sufficient PID available"));
+        var problems = new ArrayList<>(health.problems());
+        if (state.shuttingDown()) {
+            problems.add("node is shutting down");
+        }
         conditions.set(
                 "Ready",
-                health.problems().isEmpty(),
+                problems.isEmpty(),
                 new Problem("KubeletReady", "kubelet is posting ready status"),
-                new Problem("KubeletNotReady", String.join(", ", health.problems())));
+                new Problem("KubeletNotReady", String.join(", ", problems)));
         return status;
     }
 
@@ -112,6 +125,26 @@ record NodeStatusPlan(String name, String address, KubeletConfig config, Machine
                         condition ->
                                 requireNonNullElse(condition.getReason(), "").startsWith("Kubelet"))
                 .forEach(condition -> condition.setLastHeartbeatTime(now));
+    }
+
+    /**
+     * The reasons of the conditions, other than Ready, whose status has changed. They name Events.
+     */
+    static List<String> pressureChanges(NodeStatus before, NodeStatus after) {
+        return after.getConditions().stream()
+                .filter(
+                        condition ->
+                                before.getConditions().stream()
+                                        .anyMatch(
+                                                old ->
+                                                        old.getType().equals(condition.getType())
+                                                                && !old.getStatus()
+                                                                        .equals(
+                                                                                condition
+                                                                                        .getStatus())))
+                .filter(condition -> !condition.getType().equals("Ready"))
+                .map(condition -> condition.getReason().replaceFirst("^Kubelet", "Node"))
+                .toList();
     }
 
     static boolean isReady(NodeStatus status) {

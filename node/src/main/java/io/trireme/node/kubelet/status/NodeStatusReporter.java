@@ -2,6 +2,7 @@ package io.trireme.node.kubelet.status;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeStatus;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
@@ -15,8 +16,10 @@ import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.KubeletConfig;
+import io.trireme.node.kubelet.pod.NodeState;
 import io.trireme.node.kubelet.runtime.RuntimeHealth;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
+import io.trireme.node.lease.LeaseTiming;
 import io.trireme.node.lease.NodeLease;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
@@ -27,9 +30,12 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 
 /**
  * The registration of the node, its status and its Lease. The Lease has a thread of its own, so a
@@ -58,6 +64,8 @@ public final class NodeStatusReporter implements AutoCloseable {
     private final Wakeup leaseWakeup = new Wakeup();
     private final Deadline startGrace = Deadline.in(START_GRACE);
 
+    private final AtomicReference<NodeState> state = new AtomicReference<>(NodeState.NORMAL);
+
     /** Empty until the node is registered. */
     private volatile String nodeUid = "";
 
@@ -69,7 +77,8 @@ public final class NodeStatusReporter implements AutoCloseable {
             ContainerRuntime runtime,
             RuntimeMonitor monitor,
             Informer<Node> informer,
-            Machine machine) {
+            Machine machine,
+            Map<String, Quantity> allocatable) {
         this.context = context;
         this.runtime = runtime;
         this.monitor = monitor;
@@ -80,7 +89,8 @@ public final class NodeStatusReporter implements AutoCloseable {
                         context.nodeName(),
                         context.nodeAddress().getHostAddress(),
                         config,
-                        machine);
+                        machine,
+                        allocatable);
         this.lease = new NodeLease(context.client(), context.nodeName(), context.clock());
     }
 
@@ -88,6 +98,22 @@ public final class NodeStatusReporter implements AutoCloseable {
         informer.addHandler(new NodeHandler());
         tasks.start("node-status", () -> repeat("status", statusWakeup, this::syncStatus));
         tasks.start("node-lease", () -> repeat("lease", leaseWakeup, this::renewLease));
+    }
+
+    /** The Node, or while no API server has been reached, the one that will be registered. */
+    public Node node() {
+        return informer.find(ObjectKey.clusterScoped(context.nodeName())).orElseGet(plan::newNode);
+    }
+
+    public NodeState state() {
+        return state.get();
+    }
+
+    public void update(UnaryOperator<NodeState> change) {
+        NodeState before = state.getAndUpdate(change);
+        if (!before.equals(state.get())) {
+            wake();
+        }
     }
 
     /** Has the status checked now. */
@@ -123,7 +149,9 @@ public final class NodeStatusReporter implements AutoCloseable {
 
     private void renewLease() throws InterruptedException {
         if (!nodeUid.isEmpty()) {
-            lease.renew(nodeUid);
+            LeaseTiming timing = LeaseTiming.of(node());
+            leaseWakeup.signalAfter(timing.period());
+            lease.renew(nodeUid, timing);
         }
     }
 
@@ -135,13 +163,7 @@ public final class NodeStatusReporter implements AutoCloseable {
             return;
         }
         String now = context.clock().instant().truncatedTo(ChronoUnit.SECONDS).toString();
-        NodeStatus status =
-                plan.status(
-                        stored,
-                        health,
-                        Machine.Pressure.read(plan.config().rootDirectory()),
-                        findImages(health),
-                        now);
+        NodeStatus status = plan.status(stored, health, state.get(), findImages(health), now);
         if (status.equals(stored) && !nextReport.passed()) {
             return;
         }
@@ -150,8 +172,11 @@ public final class NodeStatusReporter implements AutoCloseable {
         updated.setStatus(status);
         var _ = nodes.updateStatus(updated);
         nextReport = Deadline.in(REPORT_PERIOD);
+        var reasons = new ArrayList<>(NodeStatusPlan.pressureChanges(stored, status));
         if (NodeStatusPlan.isReady(status) != NodeStatusPlan.isReady(stored)) {
-            String reason = NodeStatusPlan.isReady(status) ? "NodeReady" : "NodeNotReady";
+            reasons.add(NodeStatusPlan.isReady(status) ? "NodeReady" : "NodeNotReady");
+        }
+        for (String reason : reasons) {
             context.events()
                     .normal(
                             node,
@@ -208,6 +233,9 @@ public final class NodeStatusReporter implements AutoCloseable {
 
         @Override
         public void updated(Node before, Node after) {
+            if (!LeaseTiming.of(before).equals(LeaseTiming.of(after))) {
+                leaseWakeup.signal();
+            }
             // Others mark the node not ready, or advertise an extended resource.
             if (NodeStatusPlan.isReady(before.getStatus())
                             != NodeStatusPlan.isReady(after.getStatus())

@@ -38,6 +38,7 @@ final class PodActions {
     private final RetryGate resizeGate;
     private final Set<String> stoppedSandboxes = new HashSet<>();
     private final Set<String> reportedBackoffs = new HashSet<>();
+    private final Set<String> linkedLogs = new HashSet<>();
 
     PodActions(WorkerParts parts, PodObserver observer, Tasks tasks, Wakeup worker) {
         this.parts = parts;
@@ -70,6 +71,11 @@ final class PodActions {
     void execute(PodSituation situation, List<PodAction> plan)
             throws IOException, InterruptedException {
         forgetRemoved(situation.runtime());
+        for (var instance : situation.runtime().containers()) {
+            if (!instance.created() && !instance.lost() && linkedLogs.add(instance.id())) {
+                parts.files().linkLog(situation.pod(), instance);
+            }
+        }
         boolean mayStart = true;
         for (var action : plan) {
             switch (action) {
@@ -150,6 +156,7 @@ final class PodActions {
                         .map(ContainerInstance::id)
                         .collect(Collectors.toSet());
         reportedBackoffs.retainAll(ids);
+        linkedLogs.retainAll(ids);
         stopper.retainAll(ids);
         hooks.retainAll(ids);
         stoppedSandboxes.retainAll(runtime.sandboxes().stream().map(SandboxInstance::id).toList());

@@ -9,6 +9,7 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.pod.AdmissionPlan;
+import io.trireme.node.kubelet.pod.PodOrigin;
 import io.trireme.node.kubelet.pod.Problem;
 
 import java.time.Duration;
@@ -16,22 +17,27 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The admission of pods to the node, one at a time. Any worker may call it. */
 final class PodAdmission {
     private final NodeContext context;
-    private final Informer<Node> node;
+    private final NodeView node;
     private final Informer<Pod> pods;
-    private final Amounts capacity;
+    private final Supplier<List<Pod>> running;
 
     /** The uids of admitted pods, whose status may not show it yet. Guarded by this. */
     private final Set<String> admitted = new HashSet<>();
 
-    PodAdmission(NodeContext context, Informer<Node> node, Informer<Pod> pods, Amounts capacity) {
+    /**
+     * @param running the API's pods and the static ones, without mirror pods
+     */
+    PodAdmission(
+            NodeContext context, NodeView node, Informer<Pod> pods, Supplier<List<Pod>> running) {
         this.context = context;
         this.node = node;
         this.pods = pods;
-        this.capacity = capacity;
+        this.running = running;
     }
 
     /** Reserves the pod's resources, or returns why it is rejected. */
@@ -40,11 +46,22 @@ final class PodAdmission {
             reserve(pod);
             return Optional.empty();
         }
+        Optional<Problem> rejection =
+                node.reporter()
+                        .state()
+                        .findRejection(pod)
+                        .or(() -> node.policy().sysctls().findRejection(pod));
+        if (rejection.isPresent()) {
+            return rejection;
+        }
+        if (PodOrigin.isStatic(pod)) {
+            return tryAdmit(pod, node.reporter().node());
+        }
         // The pods that ran before a restart come first.
         while (!pods.hasSynced()) {
             Thread.sleep(Duration.ofMillis(50));
         }
-        Optional<Node> cached = node.find(key());
+        Optional<Node> cached = node.informer().find(key());
         if (cached.isPresent() && tryAdmit(pod, cached.get()).isEmpty()) {
             return Optional.empty();
         }
@@ -54,7 +71,8 @@ final class PodAdmission {
 
     /** The reason why a pod cannot have the other resources that its spec now asks for. */
     synchronized Optional<Problem> findResizeObstacle(Pod pod, PodStatus status) {
-        return node.find(key())
+        return node.informer()
+                .find(key())
                 .filter(_ -> AdmissionPlan.isResized(pod, status))
                 .flatMap(current -> plan(pod, current).findResizeObstacle(pod));
     }
@@ -77,7 +95,7 @@ final class PodAdmission {
 
     private AdmissionPlan plan(Pod pod, Node current) {
         List<Pod> others =
-                pods.list().stream()
+                running.get().stream()
                         .filter(
                                 other ->
                                         !other.getMetadata()
@@ -95,7 +113,7 @@ final class PodAdmission {
                 current.getStatus() == null
                         ? Amounts.NONE
                         : Amounts.of(current.getStatus().getCapacity());
-        return new AdmissionPlan(current, advertised.with(capacity), others);
+        return new AdmissionPlan(current, advertised.with(Amounts.of(node.allocatable())), others);
     }
 
     private ObjectKey key() {

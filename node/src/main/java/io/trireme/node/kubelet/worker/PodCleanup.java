@@ -13,14 +13,31 @@ import java.util.Objects;
 /**
  * The end of a pod in which nothing runs any more. Volumes and the cgroup go at once. Containers
  * and logs stay until the pod is deleted and its final status is stored, and the API object goes
- * last. So an agent that is killed in between finds the pod again, and loses no exit code.
+ * last. So an agent that is killed in between finds the pod again, and loses no exit code. An
+ * evicted pod, and every pod under disk pressure, loses its containers and logs at once.
  */
 final class PodCleanup {
     private final WorkerParts parts;
-    private boolean released;
+    private volatile boolean released;
+    private volatile boolean removed;
+    private volatile boolean removeEarly;
 
     PodCleanup(WorkerParts parts) {
         this.parts = parts;
+    }
+
+    /** Whether the pod has terminated, and its volumes and cgroup are gone. */
+    boolean hasReleased() {
+        return released;
+    }
+
+    /** Whether its containers and logs are gone too. */
+    boolean hasRemoved() {
+        return removed;
+    }
+
+    void removeEarly() {
+        removeEarly = true;
     }
 
     /**
@@ -37,7 +54,8 @@ final class PodCleanup {
             parts.cgroups().remove(uid);
             released = true;
         }
-        if (!gone && !(PodStates.terminating(pod) && PodStates.finished(pod))) {
+        boolean deleted = gone || (PodStates.terminating(pod) && PodStates.finished(pod));
+        if (!deleted && !removeEarly) {
             return false;
         }
         for (var sandbox : situation.runtime().sandboxes()) {
@@ -45,10 +63,12 @@ final class PodCleanup {
             parts.runtime().removeSandbox(sandbox.id());
         }
         parts.files().removePod(uid);
+        removed = true;
         if (gone) {
             parts.admission().release(uid);
             parts.statusWriter().forget(uid);
-        } else if (!Objects.equals(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L)) {
+        } else if (deleted
+                && !Objects.equals(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L)) {
             delete(pod);
         }
         return gone;

@@ -3,6 +3,7 @@ package io.trireme.node.kubelet.worker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.node.kubelet.logs.LogLinks;
 import io.trireme.node.kubelet.pod.ContainerInstance;
 
 import java.io.IOException;
@@ -15,7 +16,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The files of pods other than volumes: {@code /etc/hosts} and termination logs below {@code
@@ -23,12 +27,17 @@ import java.util.stream.Collectors;
  * container can create an entry in these directories.
  */
 final class PodFiles {
+    private static final Pattern LOG_DIRECTORY =
+            Pattern.compile("[^_]+_[^_]+_([0-9a-f-]{36}|[0-9a-f]{32})");
+
     private final Path root;
     private final Path logs;
+    private final LogLinks links;
 
     PodFiles(Path root, Path logs) {
         this.root = root;
         this.logs = logs;
+        this.links = new LogLinks(logs);
     }
 
     static String readIfExists(Path file) throws IOException {
@@ -74,7 +83,15 @@ final class PodFiles {
         return chmod(Files.writeString(terminationLog(pod, container, attempt), ""), "rw-rw-rw-");
     }
 
+    void linkLog(Pod pod, ContainerInstance instance) {
+        links.create(
+                pod,
+                instance,
+                logDirectory(pod).resolve(instance.name()).resolve(instance.attempt() + ".log"));
+    }
+
     void removeInstance(Pod pod, ContainerInstance instance) throws IOException {
+        links.remove(pod, instance);
         Files.deleteIfExists(terminationLog(pod, instance.name(), instance.attempt()));
         for (Path log : entries(logDirectory(pod).resolve(instance.name()))) {
             // Rotated files have a suffix.
@@ -90,13 +107,21 @@ final class PodFiles {
                 deleteTree(directory);
             }
         }
+        links.removeDangling();
         deleteTree(root.resolve(uid));
     }
 
+    /** The pods that have files or logs. */
     Set<String> podUids() {
         try {
-            return entries(root).stream()
-                    .map(entry -> entry.getFileName().toString())
+            var logged =
+                    entries(logs).stream()
+                            .map(entry -> LOG_DIRECTORY.matcher(entry.getFileName().toString()))
+                            .filter(Matcher::matches)
+                            .map(name -> name.group(1));
+            return Stream.concat(
+                            logged,
+                            entries(root).stream().map(entry -> entry.getFileName().toString()))
                     .collect(Collectors.toSet());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -10,6 +10,7 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.queue.ReconcileLoop;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.node.NodeContext;
+import io.trireme.node.kubelet.pod.PodOrigin;
 import io.trireme.node.kubelet.pod.PodStatusPlan;
 
 import org.slf4j.Logger;
@@ -23,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The writer of pod statuses. Workers never wait for it, and of several statuses of a pod only the
- * latest is written.
+ * latest is written. The status of a static pod goes to its mirror pod.
  */
 final class PodStatusWriter implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PodStatusWriter.class);
@@ -68,6 +69,18 @@ final class PodStatusWriter implements AutoCloseable {
         }
     }
 
+    /** Compares the pod's status with the stored one again, as for a new mirror pod. */
+    void retry(String podUid) {
+        queue.add(podUid);
+    }
+
+    /** Whether the API has the pod's latest status, or no longer has the pod. */
+    boolean isStored(String podUid) {
+        return findStored(podUid)
+                .filter(stored -> !withLatestStatus(stored).getStatus().equals(stored.getStatus()))
+                .isEmpty();
+    }
+
     void forget(String podUid) {
         byUid.remove(podUid);
         queue.add(podUid);
@@ -75,7 +88,7 @@ final class PodStatusWriter implements AutoCloseable {
 
     /** The pod with the status that was published last, whether or not that is written yet. */
     Pod withLatestStatus(Pod pod) {
-        Published published = byUid.get(pod.getMetadata().getUid());
+        Published published = byUid.get(PodOrigin.nodeUid(pod));
         if (published == null) {
             return pod;
         }
@@ -120,7 +133,7 @@ final class PodStatusWriter implements AutoCloseable {
                 throw e;
             }
             return client.find(ObjectKey.of(updated))
-                    .filter(current -> uid.equals(current.getMetadata().getUid()))
+                    .filter(current -> uid.equals(PodOrigin.nodeUid(current)))
                     .map(
                             current -> {
                                 ahead.put(uid, current);
@@ -132,7 +145,7 @@ final class PodStatusWriter implements AutoCloseable {
     private Optional<Pod> findStored(String uid) {
         return Optional.ofNullable(byUid.get(uid))
                 .flatMap(published -> pods.find(published.key()))
-                .filter(cached -> uid.equals(cached.getMetadata().getUid()))
+                .filter(cached -> uid.equals(PodOrigin.nodeUid(cached)))
                 .map(
                         cached -> {
                             ahead.computeIfPresent(

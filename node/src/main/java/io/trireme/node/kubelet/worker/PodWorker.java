@@ -17,6 +17,7 @@ import io.trireme.node.kubelet.pod.PodStatusPlan;
 import io.trireme.node.kubelet.pod.Problem;
 import io.trireme.node.kubelet.pod.RuntimePod;
 import io.trireme.node.kubelet.pod.SandboxInstance;
+import io.trireme.node.kubelet.pod.Termination;
 import io.trireme.node.kubelet.runtime.PodObserver;
 import io.trireme.node.kubelet.runtime.RuntimeInfo;
 import io.trireme.node.task.Deadline;
@@ -56,6 +57,7 @@ final class PodWorker {
     private volatile Pod desired;
     private volatile boolean removed;
     private volatile boolean observed;
+    private volatile Optional<Termination> termination;
     private volatile Optional<String> sandboxId = Optional.empty();
 
     // The rest belongs to the worker's thread.
@@ -63,12 +65,15 @@ final class PodWorker {
     private final Deadline startedAt;
     private boolean admitted;
     private Optional<Problem> failure = Optional.empty();
+    private Optional<Termination> terminating = Optional.empty();
+    private Optional<Problem> reportedResize = Optional.empty();
 
     PodWorker(WorkerParts parts, Pod pod) {
         var clock = parts.context().clock();
         this.parts = parts;
         this.desired = pod;
         this.status = pod.getStatus();
+        this.termination = Termination.findUnfinished(pod);
         this.startedAt =
                 Optional.ofNullable(status.getStartTime())
                         .map(time -> Deadline.of(Instant.parse(time), clock))
@@ -110,6 +115,32 @@ final class PodWorker {
 
     void wake() {
         wakeup.signal();
+    }
+
+    /** Returns false if the pod has been asked to end at least as quickly. */
+    synchronized boolean terminate(Termination request) {
+        if (termination
+                .filter(
+                        earlier ->
+                                earlier.gracePeriodMax().compareTo(request.gracePeriodMax()) <= 0)
+                .isPresent()) {
+            return false;
+        }
+        termination = Optional.of(request);
+        wake();
+        return true;
+    }
+
+    boolean hasTermination() {
+        return termination.isPresent();
+    }
+
+    Pod pod() {
+        return desired;
+    }
+
+    PodCleanup cleanup() {
+        return cleanup;
     }
 
     boolean hasObserved() {
@@ -168,15 +199,20 @@ final class PodWorker {
             return false;
         }
         RuntimePod runtime = observer.observe().withLostContainers(status);
+        acceptTermination(pod);
         Optional<Problem> resizePending = Optional.empty();
         if (PodStates.active(pod) && failure.isEmpty()) {
             failure = admit(pod, runtime).or(this::findPassedDeadline);
             failure.ifPresent(why -> parts.events().warning(desired, why.reason(), why.message()));
             resizePending = parts.admission().findResizeObstacle(pod, status);
         }
+        reportResize(resizePending);
         if (resizePending.isPresent()) {
             pod = AdmissionPlan.asAllocated(pod, status);
             wakeup.signalAfter(RESIZE_RETRY);
+        }
+        if (terminating.isPresent()) {
+            pod = terminating.get().limitGracePeriod(pod);
         }
         probers.update(new PodSituation(pod, runtime, actions.progress(Map.of(), failure)), status);
         var situation = new PodSituation(pod, runtime, actions.progress(probers.states(), failure));
@@ -194,16 +230,44 @@ final class PodWorker {
         return false;
     }
 
+    /** A pod that has ended by itself keeps its outcome. */
+    private void acceptTermination(Pod pod) {
+        Optional<Termination> request = termination;
+        if (request.isEmpty() || PodStates.finished(parts.statusWriter().withLatestStatus(pod))) {
+            return;
+        }
+        terminating = request;
+        failure = request.map(Termination::why);
+        if (request.get().why().reason().equals(Termination.EVICTED)) {
+            cleanup.removeEarly();
+        }
+    }
+
+    private void reportResize(Optional<Problem> pending) {
+        if (!pending.map(Problem::reason).equals(reportedResize.map(Problem::reason))) {
+            pending.ifPresent(
+                    why ->
+                            parts.events()
+                                    .warning(
+                                            desired,
+                                            "Resize" + why.reason(),
+                                            "Pod resize " + why.reason() + ": " + why.message()));
+        }
+        reportedResize = pending;
+    }
+
     private void report(
             PodSituation situation,
             RuntimeInfo info,
             Optional<Problem> resizePending,
             boolean gone) {
         var context = parts.context();
+        PodStatus previous = status;
         boolean wasPending = !"Running".equals(status.getPhase());
         status =
                 new PodStatusPlan(context.nodeAddress().getHostAddress(), info.name())
                         .plan(situation, status, resizePending, context.clock().instant());
+        terminating.ifPresent(cause -> cause.mark(status, previous, context.clock().instant()));
         if (wasPending && status.getPhase().equals("Running")) {
             context.metrics()
                     .timer("kubelet_pod_start_duration_seconds")

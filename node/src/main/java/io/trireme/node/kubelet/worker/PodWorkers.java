@@ -1,6 +1,5 @@
 package io.trireme.node.kubelet.worker;
 
-import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.trireme.api.pod.Amounts;
@@ -13,10 +12,12 @@ import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.KubeletConfig;
+import io.trireme.node.kubelet.PodControl;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.kubelet.config.ContainerConfigs;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
 import io.trireme.node.kubelet.image.ImagePuller;
+import io.trireme.node.kubelet.pod.PodOrigin;
 import io.trireme.node.kubelet.probe.Checks;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
 import io.trireme.node.kubelet.runtime.OrphanPods;
@@ -34,6 +35,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The workers of all pods that are bound to the node, or have left something on it. */
 public final class PodWorkers implements AutoCloseable {
@@ -41,6 +45,7 @@ public final class PodWorkers implements AutoCloseable {
 
     private final Informer<Pod> pods;
     private final WorkerParts parts;
+    private final StaticPods staticPods;
     private final Map<String, PodWorker> byUid = new ConcurrentHashMap<>();
     private final Tasks tasks = new Tasks();
     private final Wakeup sweep = new Wakeup();
@@ -53,8 +58,7 @@ public final class PodWorkers implements AutoCloseable {
             NodeContext context,
             ContainerRuntime runtime,
             RuntimeMonitor monitor,
-            Informer<Node> node,
-            Map<String, Quantity> capacity) {
+            NodeView node) {
         this.pods =
                 context.informers()
                         .informer(
@@ -63,7 +67,7 @@ public final class PodWorkers implements AutoCloseable {
         var references =
                 ReferencedObjects.open(
                         context, uid -> find(uid).ifPresent(PodWorker::inputChanged));
-        var amounts = Amounts.of(capacity);
+        Map<String, Quantity> allocatable = node.allocatable();
         Path root = config.rootDirectory();
         this.parts =
                 new WorkerParts(
@@ -71,20 +75,23 @@ public final class PodWorkers implements AutoCloseable {
                         context,
                         runtime,
                         monitor,
-                        new PodAdmission(context, node, pods, amounts),
+                        new PodAdmission(context, node, pods, this::allPods),
                         references,
-                        new VolumeManager(root.resolve("pods"), context, references, capacity),
-                        new ContainerEnvironment(context, references, capacity),
+                        new VolumeManager(root.resolve("pods"), context, references, allocatable),
+                        new ContainerEnvironment(context, references, allocatable),
                         new ContainerConfigs(
-                                root.resolve("seccomp"), amounts.amount(Amounts.MEMORY)),
+                                root.resolve("seccomp"), node.capacity().amount(Amounts.MEMORY)),
                         new PodCgroups(
-                                Path.of("/sys/fs/cgroup"),
-                                amounts.amount(Amounts.CPU),
+                                node.cgroupMount(),
+                                node.podLimits(),
                                 () -> monitor.health().info().orElseThrow().systemdCgroups()),
                         new PodFiles(root.resolve("pod-files"), config.podLogsDirectory()),
                         new ImagePuller(runtime, references),
                         new Checks(runtime, context.eventLoops()),
                         new PodStatusWriter(context, pods));
+        this.staticPods =
+                new StaticPods(
+                        parts, this, pods, node.informer(), node.policy().manifestDirectory());
     }
 
     public void start() {
@@ -92,6 +99,16 @@ public final class PodWorkers implements AutoCloseable {
         parts.volumes().start(uid -> find(uid).ifPresent(PodWorker::inputChanged));
         pods.addHandler(new PodHandler());
         sweeper.start();
+        staticPods.start(tasks);
+    }
+
+    public PodControl control() {
+        return new WorkerControl(this, parts.statusWriter());
+    }
+
+    /** Starts the static pods again after a canceled shutdown. */
+    public void restartStaticPods() {
+        staticPods.restartTerminated();
     }
 
     /** Wakes the worker of a pod whose state in the runtime changed. */
@@ -128,11 +145,21 @@ public final class PodWorkers implements AutoCloseable {
     }
 
     public List<Pod> pods() {
-        return pods.list().stream().map(this::withLatestStatus).toList();
+        return allPods().stream().map(this::withLatestStatus).toList();
+    }
+
+    private List<Pod> allPods() {
+        return Stream.concat(
+                        pods.list().stream().filter(pod -> !PodOrigin.isMirror(pod)),
+                        staticPods.list().stream())
+                .toList();
     }
 
     public Optional<Pod> findPod(ObjectKey key) {
-        return pods.find(key).map(this::withLatestStatus);
+        return pods.find(key)
+                .filter(pod -> !PodOrigin.isMirror(pod))
+                .map(this::withLatestStatus)
+                .or(() -> staticPods.find(key));
     }
 
     public Optional<String> findSandboxId(String podUid) {
@@ -143,11 +170,15 @@ public final class PodWorkers implements AutoCloseable {
         return parts.statusWriter().withLatestStatus(pod);
     }
 
-    private Optional<PodWorker> find(String uid) {
+    List<PodWorker> all() {
+        return List.copyOf(byUid.values());
+    }
+
+    Optional<PodWorker> find(String uid) {
         return Optional.ofNullable(byUid.get(uid));
     }
 
-    private PodWorker workerOf(Pod pod) {
+    PodWorker workerOf(Pod pod) {
         return byUid.computeIfAbsent(
                 pod.getMetadata().getUid(),
                 uid -> {
@@ -157,6 +188,9 @@ public final class PodWorkers implements AutoCloseable {
                             () -> {
                                 worker.run();
                                 byUid.remove(uid);
+                                if (PodOrigin.isStatic(uid)) {
+                                    staticPods.workerExited();
+                                }
                             });
                     return worker;
                 });
@@ -168,34 +202,47 @@ public final class PodWorkers implements AutoCloseable {
             // Before its first list, the informer would make every pod look deleted.
             boolean ready = pods.hasSynced() && parts.monitor().health().runtimeProblem().isEmpty();
             if (ready) {
-                var leftovers = new TreeSet<>(parts.monitor().podUids());
-                leftovers.addAll(parts.volumes().podsOnDisk());
-                leftovers.addAll(parts.files().podUids());
-                pods.list().forEach(pod -> leftovers.remove(pod.getMetadata().getUid()));
-                leftovers.removeAll(byUid.keySet());
-                for (String uid : leftovers) {
-                    Pod orphan = OrphanPods.rebuild(uid, parts.runtime(), parts.context().clock());
-                    workerOf(orphan).removed(orphan);
-                }
+                endOrphans(uid -> !PodOrigin.isStatic(uid));
             }
             sweep.await(ready ? SWEEP_PERIOD : Duration.ofMillis(500));
+        }
+    }
+
+    void endOrphans(Predicate<String> uids) throws InterruptedException {
+        var leftovers = new TreeSet<>(parts.monitor().podUids());
+        leftovers.addAll(parts.volumes().podsOnDisk());
+        leftovers.addAll(parts.files().podUids());
+        leftovers.removeIf(uids.negate());
+        pods.list().forEach(pod -> leftovers.remove(pod.getMetadata().getUid()));
+        leftovers.removeAll(byUid.keySet());
+        for (String uid : leftovers) {
+            Pod orphan = OrphanPods.rebuild(uid, parts.runtime(), parts.context().clock());
+            workerOf(orphan).removed(orphan);
         }
     }
 
     private final class PodHandler implements EventHandler<Pod> {
         @Override
         public void added(Pod pod) {
-            workerOf(pod).update(pod);
+            dispatch(pod, PodWorker::update);
         }
 
         @Override
         public void updated(Pod before, Pod after) {
-            workerOf(after).update(after);
+            dispatch(after, PodWorker::update);
         }
 
         @Override
         public void deleted(Pod pod) {
-            workerOf(pod).removed(pod);
+            dispatch(pod, PodWorker::removed);
+        }
+
+        private void dispatch(Pod pod, BiConsumer<PodWorker, Pod> change) {
+            if (PodOrigin.isMirror(pod)) {
+                staticPods.mirrorChanged(pod);
+            } else {
+                change.accept(workerOf(pod), pod);
+            }
         }
     }
 

@@ -30,7 +30,7 @@ class PodCgroupsTest {
 
     @Test
     void version1LimitsOnlyWhatEveryContainerLimits() throws IOException {
-        var cgroups = new PodCgroups(mount, 4000, () -> false);
+        var cgroups = new PodCgroups(mount, ResourceLimits.of(4000, 0, 0), () -> false);
         cgroups.apply(pod, ResourceLimits.ofPod(pod));
         assertEquals("/kubepods/burstable/podu1", cgroups.parentOf(pod));
         assertEquals("4096", read("cpu/kubepods/cpu.shares"));
@@ -43,7 +43,7 @@ class PodCgroupsTest {
     @Test
     void version2WithSystemdUsesSlicesAndWeights() throws IOException {
         Files.createFile(mount.resolve("cgroup.controllers"));
-        var cgroups = new PodCgroups(mount, 4000, () -> true);
+        var cgroups = new PodCgroups(mount, ResourceLimits.of(4000, 0, 0), () -> true);
         cgroups.apply(pod, ResourceLimits.ofPod(pod));
         String slice = "kubepods.slice/kubepods-burstable.slice/kubepods-burstable-podu1.slice";
         assertEquals("/" + slice, cgroups.parentOf(pod));

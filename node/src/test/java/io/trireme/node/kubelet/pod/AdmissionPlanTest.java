@@ -16,6 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 class AdmissionPlanTest {
     private static final Node NODE =
@@ -58,9 +60,6 @@ class AdmissionPlanTest {
                     """
             NodeAffinity      | {'nodeSelector':{'zone':'b'}}
             PodOSNotSupported | {'os':{'name':'windows'}}
-            SysctlForbidden   | {'securityContext':{'sysctls':[{'name':'kernel.msgmax'}]}}
-            SysctlForbidden   | {'hostNetwork':true,'securityContext':{'sysctls':[{'name':'net/ipv4/tcp_syncookies'}]}}
-            admitted          | {'securityContext':{'sysctls':[{'name':'net/ipv4/tcp_syncookies'}]}}
             NodePorts         | {'containers':[{'ports':[{'containerPort':1,'hostPort':8080}]}]}
             admitted          | {'containers':[{'ports':[{'containerPort':1,'hostPort':8080,'protocol':'UDP'}]}]}
             admitted          | {'containers':[{'ports':[{'containerPort':1,'hostPort':8080,'hostIP':'192.0.2.2'}]}]}
@@ -69,6 +68,54 @@ class AdmissionPlanTest {
         assertEquals(
                 reason,
                 plan.findRejection(Scene.pod(spec)).map(Problem::reason).orElse("admitted"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kernel.msgmax,false,true",
+        "kernel.sem,false,false",
+        "net/ipv4/tcp_syncookies,false,true",
+        "net/ipv4/tcp_syncookies,true,false",
+        "net.core.somaxconn,false,true",
+        "net.core.somaxconn2,false,false",
+        "net/ipv4/conf/eth0.7/rp_filter,false,true"
+    })
+    void sysctlMustBeSafeOrAllowedAndInANamespaceOfThePod(
+            String name, boolean hostNetwork, boolean admitted) {
+        var sysctls =
+                new Sysctls(List.of("kernel.msg*", "net.core.somaxconn", "net.ipv4.conf.eth0/7.*"));
+        Pod pod =
+                Scene.pod(
+                        "{'hostNetwork':%s,'securityContext':{'sysctls':[{'name':'%s'}]}}"
+                                .formatted(hostNetwork, name));
+        assertEquals(
+                admitted ? Optional.empty() : Optional.of("SysctlForbidden"),
+                sysctls.findRejection(pod).map(Problem::reason));
+    }
+
+    @Test
+    void overheadCountsAgainstTheNode() {
+        Pod pod = requesting("500m");
+        pod.getSpec().setOverhead(Map.of("cpu", new Quantity("1m")));
+        assertEquals("OutOfcpu", plan.findRejection(pod).orElseThrow().reason());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DiskPressure,Guaranteed,0,false",
+        "PIDPressure,BestEffort,2000000000,true",
+        "MemoryPressure,Burstable,0,true",
+        "MemoryPressure,BestEffort,0,false"
+    })
+    void pressureAdmitsOnlyCriticalPodsAndThoseThatRequestMemory(
+            String condition, String qosClass, int priority, boolean admitted) {
+        Pod pod = Scene.pod("{'priority':" + priority + "}");
+        pod.getStatus().setQosClass(qosClass);
+        assertEquals(
+                admitted,
+                new NodeState(new TreeSet<>(Set.of(condition)), false)
+                        .findRejection(pod)
+                        .isEmpty());
     }
 
     @ParameterizedTest
@@ -107,9 +154,6 @@ class AdmissionPlanTest {
                         "spec.containers{a}.volumeMounts.recursiveReadOnly (needs containerd 2.0)"),
                 UnsupportedFields.blocking(pod, containerd16));
         assertEquals(
-                List.of(
-                        "spec.resources.limits.hugepages-2Mi",
-                        "spec.containers{a}.resources.limits.ephemeral-storage"),
-                UnsupportedFields.ignored(pod));
+                List.of("spec.resources.limits.hugepages-2Mi"), UnsupportedFields.ignored(pod));
     }
 }

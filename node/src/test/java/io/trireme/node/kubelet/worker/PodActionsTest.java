@@ -19,6 +19,7 @@ import io.trireme.node.kubelet.pod.ContainerInstance;
 import io.trireme.node.kubelet.pod.PodAction;
 import io.trireme.node.kubelet.pod.PodContainer;
 import io.trireme.node.kubelet.pod.PodSituation;
+import io.trireme.node.kubelet.pod.ResourceLimits;
 import io.trireme.node.kubelet.pod.RuntimePod;
 import io.trireme.node.kubelet.pod.SandboxInstance;
 import io.trireme.node.kubelet.reference.FakeNode;
@@ -86,7 +87,8 @@ final class PodActionsTest {
                                 root.resolve("pods"), context, node.objects, FakeNode.ALLOCATABLE),
                         new ContainerEnvironment(context, node.objects, FakeNode.ALLOCATABLE),
                         new ContainerConfigs(root, 1 << 30),
-                        new PodCgroups(root.resolve("cgroup"), 1000, () -> false),
+                        new PodCgroups(
+                                root.resolve("cgroup"), ResourceLimits.of(1000, 0, 0), () -> false),
                         new PodFiles(root.resolve("files"), root.resolve("logs")),
                         new ImagePuller(runtime, node.objects),
                         null,

@@ -1,0 +1,144 @@
+package io.trireme.node.kubelet;
+
+import io.trireme.node.NodeContext;
+import io.trireme.node.cri.ContainerRuntime;
+import io.trireme.node.cri.CriException;
+import io.trireme.node.kubelet.eviction.EvictionManager;
+import io.trireme.node.kubelet.image.ImageCollector;
+import io.trireme.node.kubelet.pod.NodeState;
+import io.trireme.node.kubelet.shutdown.Logind;
+import io.trireme.node.kubelet.shutdown.ShutdownManager;
+import io.trireme.node.kubelet.stats.NodeStatistics;
+import io.trireme.node.kubelet.stats.NodeStats;
+import io.trireme.node.kubelet.stats.Summary;
+import io.trireme.node.kubelet.status.NodeStatusReporter;
+import io.trireme.node.kubelet.worker.PodWorkers;
+import io.trireme.node.task.Deadline;
+import io.trireme.node.task.PeriodicTask;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedSet;
+
+/** The threads that protect the machine: eviction, image garbage collection and node shutdown. */
+final class Housekeeping implements EvictionManager.Host, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Housekeeping.class);
+    private static final Duration IMAGE_GC_PERIOD = Duration.ofMinutes(5);
+    private static final Duration RETRY = Duration.ofSeconds(10);
+
+    private final KubeletPolicy policy;
+    private final NodeContext context;
+    private final PodWorkers workers;
+    private final NodeStatusReporter reporter;
+    private final NodeStatistics stats;
+    private final ImageCollector images;
+    private final Tasks tasks = new Tasks();
+
+    Housekeeping(
+            KubeletPolicy policy,
+            NodeContext context,
+            ContainerRuntime runtime,
+            PodWorkers workers,
+            NodeStatusReporter reporter,
+            NodeStatistics stats) {
+        this.policy = policy;
+        this.context = context;
+        this.workers = workers;
+        this.reporter = reporter;
+        this.stats = stats;
+        this.images =
+                new ImageCollector(
+                        policy.imageGc(),
+                        runtime,
+                        workers::pods,
+                        context.metrics(),
+                        Deadline.now()::elapsed);
+    }
+
+    void start() {
+        var eviction = new EvictionManager(policy.eviction(), context, workers.control(), this);
+        repeat("eviction", eviction::check);
+        if (policy.imageGc().highPercent() < 100 || policy.imageGc().maximumAge().isPositive()) {
+            repeat("image-gc", this::collectImages);
+        }
+        if (policy.shutdown().gracePeriod().isZero()) {
+            return;
+        }
+        if (!Logind.systemdRuns()) {
+            log.atWarn().log("--shutdown-grace-period has no effect: systemd does not run");
+            return;
+        }
+        var shutdown =
+                new ShutdownManager(
+                        policy.shutdown(),
+                        new Logind(List.of(), Logind.DROP_IN),
+                        workers.control(),
+                        this::shuttingDown);
+        repeat(
+                "node-shutdown",
+                () -> {
+                    shutdown.guard();
+                    return Duration.ZERO;
+                });
+    }
+
+    private void repeat(String name, PeriodicTask.Step step) {
+        tasks.start(name, () -> PeriodicTask.repeat(step, RETRY, new Wakeup()));
+    }
+
+    private Duration collectImages() throws IOException, InterruptedException {
+        // Until the pods are known, so are not all images that they need.
+        if (workers.awaitSynced(RETRY)) {
+            images.collect(nodeStats().imageFs())
+                    .ifPresent(message -> warn("FreeDiskSpaceFailed", message));
+        }
+        return IMAGE_GC_PERIOD;
+    }
+
+    private void shuttingDown(boolean value) {
+        reporter.update(state -> new NodeState(state.pressure(), value));
+        if (!value) {
+            workers.restartStaticPods();
+        }
+    }
+
+    @Override
+    public NodeStats nodeStats() throws IOException, InterruptedException {
+        return stats.node();
+    }
+
+    @Override
+    public Summary summary() throws IOException, InterruptedException {
+        return stats.summary();
+    }
+
+    @Override
+    public void removeUnusedImages() throws InterruptedException {
+        try {
+            images.removeAllUnused();
+        } catch (CriException e) {
+            warn("ImageGCFailed", e.getMessage());
+        }
+    }
+
+    @Override
+    public void reportPressure(SortedSet<String> conditions) {
+        reporter.update(state -> new NodeState(conditions, state.shuttingDown()));
+    }
+
+    @Override
+    public void warn(String reason, String message) {
+        context.events().warning(reporter.node(), reason, message);
+    }
+
+    @Override
+    public void close() {
+        tasks.close();
+    }
+}

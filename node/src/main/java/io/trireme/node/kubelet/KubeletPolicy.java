@@ -1,0 +1,38 @@
+package io.trireme.node.kubelet;
+
+import io.trireme.api.pod.Amounts;
+import io.trireme.node.kubelet.eviction.EvictionConfig;
+import io.trireme.node.kubelet.eviction.Signal;
+import io.trireme.node.kubelet.image.ImageGcConfig;
+import io.trireme.node.kubelet.pod.Sysctls;
+import io.trireme.node.kubelet.shutdown.ShutdownConfig;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The settings by which the kubelet manages its machine.
+ *
+ * @param manifestDirectory holds the manifests of static pods
+ * @param reserved the resources that are kept from pods, for the agent and the system together
+ */
+public record KubeletPolicy(
+        Optional<Path> manifestDirectory,
+        EvictionConfig eviction,
+        Amounts reserved,
+        ImageGcConfig imageGc,
+        ShutdownConfig shutdown,
+        Sysctls sysctls) {
+
+    /** The amounts by which the node's allocatable resources are less than its capacity. */
+    public Amounts unallocatable(Amounts capacity) {
+        var margins = new TreeMap<String, Long>();
+        margins.put(
+                Amounts.MEMORY, eviction.hardLevel(Signal.MEMORY, capacity.amount(Amounts.MEMORY)));
+        margins.put(
+                "ephemeral-storage",
+                eviction.hardLevel(Signal.NODE_FS, capacity.amount("ephemeral-storage")));
+        return reserved.plus(new Amounts(margins));
+    }
+}

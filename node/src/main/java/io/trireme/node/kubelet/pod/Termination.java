@@ -1,0 +1,89 @@
+package io.trireme.node.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.trireme.api.pod.PodStates;
+import io.trireme.client.json.ObjectCodec;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The kubelet's own decision to end a pod, which then fails.
+ *
+ * @param gracePeriodMax shortens the pod's grace period
+ * @param disruption whether the pod is not at fault, and gets the condition DisruptionTarget
+ */
+public record Termination(Problem why, Duration gracePeriodMax, boolean disruption) {
+    public static final String EVICTED = "Evicted";
+    private static final String TERMINATED = "Terminated";
+    private static final String CONDITION = "DisruptionTarget";
+
+    public static Termination overLimit(String message) {
+        return new Termination(new Problem(EVICTED, message), Duration.ZERO, false);
+    }
+
+    public static Termination underPressure(String message, Duration gracePeriodMax) {
+        return new Termination(new Problem(EVICTED, message), gracePeriodMax, true);
+    }
+
+    public static Termination forShutdown(Duration gracePeriodMax) {
+        return new Termination(
+                new Problem(
+                        TERMINATED, "Pod was terminated in response to imminent node shutdown."),
+                gracePeriodMax,
+                true);
+    }
+
+    /** The termination that an earlier run of the agent reported, but did not finish. */
+    public static Optional<Termination> findUnfinished(Pod pod) {
+        String reason = pod.getStatus().getReason();
+        if (PodStates.finished(pod) || !(EVICTED.equals(reason) || TERMINATED.equals(reason))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Termination(
+                        new Problem(reason, pod.getStatus().getMessage()),
+                        PodPlan.gracePeriod(pod),
+                        false));
+    }
+
+    /** The pod with the shortened grace period, which is at least a second. */
+    public Pod limitGracePeriod(Pod pod) {
+        long seconds = Math.max(1, gracePeriodMax.toSeconds());
+        if (PodPlan.gracePeriod(pod).toSeconds() <= seconds) {
+            return pod;
+        }
+        Pod limited = ObjectCodec.copy(pod);
+        limited.getMetadata().setDeletionGracePeriodSeconds(seconds);
+        return limited;
+    }
+
+    /** Adds DisruptionTarget to a computed status, by which a Job ignores the failure. */
+    public void mark(PodStatus status, PodStatus previous, Instant now) {
+        if (!disruption) {
+            return;
+        }
+        var condition = new PodCondition();
+        condition.setType(CONDITION);
+        condition.setStatus("True");
+        condition.setReason("TerminationByKubelet");
+        condition.setMessage(why.message());
+        condition.setObservedGeneration(status.getObservedGeneration());
+        condition.setLastTransitionTime(
+                previous.getConditions().stream()
+                        .filter(
+                                old ->
+                                        CONDITION.equals(old.getType())
+                                                && "True".equals(old.getStatus()))
+                        .map(PodCondition::getLastTransitionTime)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(now.truncatedTo(ChronoUnit.SECONDS).toString()));
+        status.getConditions().addFirst(condition);
+    }
+}

@@ -1,0 +1,355 @@
+package io.trireme.node.kubelet.worker;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeStatus;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.trireme.api.pod.Amounts;
+import io.trireme.api.pod.PodStates;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.PatchType;
+import io.trireme.node.kubelet.KubeletConfig;
+import io.trireme.node.kubelet.KubeletPolicy;
+import io.trireme.node.kubelet.eviction.EvictionConfig;
+import io.trireme.node.kubelet.image.ImageGcConfig;
+import io.trireme.node.kubelet.pod.NodeState;
+import io.trireme.node.kubelet.pod.PodOrigin;
+import io.trireme.node.kubelet.pod.Sysctls;
+import io.trireme.node.kubelet.pod.Termination;
+import io.trireme.node.kubelet.reference.FakeNode;
+import io.trireme.node.kubelet.runtime.RuntimeMonitor;
+import io.trireme.node.kubelet.shutdown.ShutdownConfig;
+import io.trireme.node.kubelet.status.Machine;
+import io.trireme.node.kubelet.status.NodeStatusReporter;
+
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+
+/** The workers and the node's status, between a fake API server and a runtime in memory. */
+final class PodWorkersTest {
+    @TempDir Path root;
+    private final Deque<Runnable> closers = new ArrayDeque<>();
+    private FakeNode node = new FakeNode();
+    private InMemoryRuntime runtime;
+    private PodWorkers workers;
+    private NodeStatusReporter reporter;
+
+    @BeforeEach
+    void createRuntime() throws IOException {
+        Files.createDirectories(root.resolve("cgroup"));
+        Files.createDirectories(root.resolve("manifests"));
+        runtime = new InMemoryRuntime(root.resolve("cgroup"));
+    }
+
+    @AfterEach
+    void stop() {
+        while (!closers.isEmpty()) {
+            closers.pop().run();
+        }
+        node.close();
+    }
+
+    private static ConditionFactory await() {
+        return Awaitility.await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(20));
+    }
+
+    private void start() {
+        var config =
+                new KubeletConfig(
+                        root,
+                        root.resolve("log/pods"),
+                        Optional.empty(),
+                        "cluster.local",
+                        Optional.empty(),
+                        Map.of(),
+                        List.of(),
+                        10,
+                        10250);
+        var policy =
+                new KubeletPolicy(
+                        Optional.of(root.resolve("manifests")),
+                        EvictionConfig.parse(
+                                new EvictionConfig.Flags("memory.available<100Mi", "", "", ""),
+                                Duration.ZERO,
+                                Duration.ZERO),
+                        Amounts.of(
+                                Map.of(
+                                        "cpu",
+                                        new Quantity("100m"),
+                                        "memory",
+                                        new Quantity("24Mi"))),
+                        new ImageGcConfig(100, 80, Duration.ZERO, Duration.ZERO),
+                        new ShutdownConfig(Duration.ZERO, Duration.ZERO),
+                        Sysctls.SAFE_ONLY);
+        var machine =
+                new Machine(
+                        Map.of(
+                                "cpu",
+                                new Quantity("2"),
+                                "memory",
+                                new Quantity("1Gi"),
+                                "pods",
+                                new Quantity("10")),
+                        Machine.read(root, 10).info());
+        var capacity = Amounts.of(machine.capacity());
+        var allocatable = machine.capacityLess(policy.unallocatable(capacity));
+        var informer = node.context.informers().informer(Node.class);
+        var monitor = new RuntimeMonitor(runtime.client(), node.context.metrics());
+        reporter =
+                new NodeStatusReporter(
+                        config,
+                        node.context,
+                        runtime.client(),
+                        monitor,
+                        informer,
+                        machine,
+                        allocatable);
+        workers =
+                new PodWorkers(
+                        config,
+                        node.context,
+                        runtime.client(),
+                        monitor,
+                        new NodeView(
+                                policy,
+                                capacity,
+                                allocatable,
+                                root.resolve("cgroup"),
+                                informer,
+                                reporter));
+        monitor.start(workers::runtimeChanged, reporter::wake);
+        workers.start();
+        reporter.start();
+        closers.addAll(List.of(reporter::close, workers::close, monitor::close));
+    }
+
+    private void writeManifest(String name, String container) throws IOException {
+        Files.writeString(
+                root.resolve("manifests/" + name),
+                "metadata: {name: %s}\nspec: {containers: [{name: %s, image: 'app:1'}]}"
+                        .formatted(name, container));
+    }
+
+    private void create(String name, String qosClass) {
+        await().until(() -> !node.server.stored(Node.class).isEmpty());
+        node.server.add(
+                FakeNode.parse(
+                        Pod.class,
+                        "{`metadata`:{`namespace`:`ns`,`name`:`%s`},`spec`:{`nodeName`:`n1`,`containers`:[{`name`:`a`,`image`:`app:1`}]},`status`:{`phase`:`Pending`,`qosClass`:`%s`}}"
+                                .formatted(name, qosClass)));
+    }
+
+    private Pod awaitPod(String name, Predicate<Pod> wanted) {
+        return await().until(
+                        () ->
+                                node.server.stored(Pod.class).stream()
+                                        .filter(pod -> pod.getMetadata().getName().equals(name))
+                                        .filter(wanted)
+                                        .findAny(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private List<String> files(String directory) throws IOException {
+        try (var entries = Files.list(root.resolve(directory))) {
+            return entries.map(entry -> entry.getFileName().toString()).toList();
+        }
+    }
+
+    private NodeStatus awaitCondition(String type, String status) {
+        return await().until(
+                        () -> reporter.node().getStatus(),
+                        found ->
+                                found.getConditions().stream()
+                                        .anyMatch(
+                                                one ->
+                                                        one.getType().equals(type)
+                                                                && one.getStatus().equals(status)));
+    }
+
+    @Test
+    void staticPodHasAMirrorThatFollowsItAndIsRecreated() throws Exception {
+        writeManifest("web", "a");
+        start();
+        Pod mirror = awaitPod("web-n1", PodStates::ready);
+        var owner = mirror.getMetadata().getOwnerReferences().getFirst();
+        assertEquals(reporter.node().getMetadata().getUid(), owner.getUid());
+        assertTrue(owner.getController());
+        assertEquals(
+                PodOrigin.nodeUid(mirror),
+                workers.findPod(ObjectKey.of(mirror)).orElseThrow().getMetadata().getUid());
+
+        assertTrue(node.client.resource(Pod.class).delete(mirror));
+        awaitPod(
+                "web-n1",
+                pod ->
+                        !pod.getMetadata().getUid().equals(mirror.getMetadata().getUid())
+                                && PodStates.ready(pod));
+        assertEquals(List.of("start web-n1/a"), runtime.calls);
+
+        Files.delete(root.resolve("manifests/web"));
+        await().until(() -> node.server.stored(Pod.class).isEmpty());
+        assertEquals(0, runtime.containerCount());
+    }
+
+    @Test
+    void staticPodsNeedNoApiServerAndFollowChangesMadeWhileTheAgentWasDown() throws Exception {
+        node.becomeUnreachable();
+        writeManifest("kept", "a");
+        writeManifest("changed", "old");
+        start();
+        await().until(() -> runtime.calls.size() == 2);
+        stop();
+        runtime.calls.clear();
+        writeManifest("changed", "new");
+
+        node = new FakeNode();
+        node.becomeUnreachable();
+        start();
+        await().until(() -> workers.pods().stream().filter(PodStates::ready).count() == 2);
+        assertEquals(List.of("stop changed-n1/old 30s", "start changed-n1/new"), runtime.calls);
+    }
+
+    @Test
+    void evictedPodFailsAsADisruptionAndLosesItsContainersLogsAndLinks() throws Exception {
+        Files.createDirectories(
+                root.resolve("log/pods/ns_left-over_00000000-0000-0000-0000-000000000001/a"));
+        start();
+        create("web", "Burstable");
+        Pod pod = awaitPod("web", PodStates::ready);
+        await().ignoreExceptions()
+                .until(() -> files("log/containers"), List.of("web_ns_a-c2.log")::equals);
+        assertEquals(
+                root.resolve("log/pods/ns_web_" + pod.getMetadata().getUid() + "/a/0.log"),
+                Files.readSymbolicLink(root.resolve("log/containers/web_ns_a-c2.log")));
+
+        assertTrue(
+                workers.control()
+                        .terminate(pod, Termination.underPressure("low", Duration.ofSeconds(5))));
+        Pod failed = awaitPod("web", PodStates::finished);
+        assertEquals(
+                List.of("Failed", "Evicted", "low"),
+                List.of(
+                        failed.getStatus().getPhase(),
+                        failed.getStatus().getReason(),
+                        failed.getStatus().getMessage()));
+        assertEquals(
+                "TerminationByKubelet",
+                PodStates.condition(failed, "DisruptionTarget").orElseThrow().getReason());
+        assertEquals(List.of("start web/a", "stop web/a 5s"), runtime.calls);
+        await().until(
+                        () ->
+                                runtime.containerCount() == 0
+                                        && files("log/pods").isEmpty()
+                                        && files("log/containers").isEmpty());
+        assertEquals(List.of(), workers.control().activePods());
+    }
+
+    @Test
+    void pressureShowsInTheNodeAndRejectsBestEffortPods() throws IOException {
+        start();
+        NodeStatus status = awaitCondition("MemoryPressure", "False");
+        assertEquals(
+                Map.of(
+                        "cpu",
+                        new Quantity("1900m"),
+                        "memory",
+                        new Quantity("900Mi"),
+                        "pods",
+                        new Quantity("10")),
+                status.getAllocatable());
+        reporter.update(_ -> new NodeState(new TreeSet<>(Set.of("MemoryPressure")), false));
+        awaitCondition("MemoryPressure", "True");
+        await().until(
+                        () ->
+                                node.events.contains(
+                                        "Normal NodeHasInsufficientMemory: Node n1 status is now: NodeHasInsufficientMemory"));
+
+        create("best-effort", "BestEffort");
+        create("burstable", "Burstable");
+        assertEquals(
+                "Pod was rejected: The node had condition: [MemoryPressure]. ",
+                awaitPod("best-effort", PodStates::finished).getStatus().getMessage());
+        awaitPod("burstable", PodStates::ready);
+        assertEquals(
+                String.valueOf(1000 << 20),
+                Files.readString(root.resolve("cgroup/memory/kubepods/memory.limit_in_bytes")));
+    }
+
+    @Test
+    void staticPodRunsAgainAfterACanceledShutdown() throws Exception {
+        writeManifest("web", "a");
+        start();
+        awaitPod("web-n1", PodStates::ready);
+        reporter.update(state -> new NodeState(state.pressure(), true));
+        awaitCondition("Ready", "False");
+        List<Pod> active = workers.control().activePods();
+        assertTrue(
+                workers.control()
+                        .terminate(
+                                active.getFirst(),
+                                Termination.forShutdown(Duration.ofSeconds(10))));
+        assertTrue(workers.control().awaitTerminated(active, Duration.ofMinutes(1)));
+        assertTrue(workers.control().awaitReported(active, Duration.ofMinutes(1)));
+        assertEquals(
+                "Terminated", node.server.stored(Pod.class).getFirst().getStatus().getReason());
+        create("late", "Burstable");
+        assertEquals("NodeShutdown", awaitPod("late", PodStates::finished).getStatus().getReason());
+
+        reporter.update(_ -> NodeState.NORMAL);
+        workers.restartStaticPods();
+        assertNull(
+                awaitPod("web-n1", pod -> PodStates.active(pod) && PodStates.ready(pod))
+                        .getStatus()
+                        .getReason());
+        assertEquals(
+                List.of("start web-n1/a", "stop web-n1/a 10s", "start web-n1/a"), runtime.calls);
+    }
+
+    @Test
+    void leaseBecomesShortWhenTheControllerAsksForIt() throws InterruptedException {
+        start();
+        Callable<List<Integer>> durations =
+                () ->
+                        node.server.stored(Lease.class).stream()
+                                .map(lease -> lease.getSpec().getLeaseDurationSeconds())
+                                .toList();
+        await().until(durations, List.of(40)::equals);
+        var _ =
+                node.client
+                        .resource(Node.class)
+                        .patch(
+                                ObjectKey.clusterScoped("n1"),
+                                PatchType.MERGE,
+                                Map.of(
+                                        "metadata",
+                                        Map.of(
+                                                "annotations",
+                                                Map.of("trireme.io/lease-duration-seconds", "8"))));
+        await().until(durations, List.of(8)::equals);
+    }
+}
