@@ -50,6 +50,16 @@ record PodUsage() implements Usage {
         return subresource.equals("resize");
     }
 
+    /** A deadline moves a pod into the scope Terminating. */
+    @Override
+    public boolean changes(String subresource, ObjectNode pod, ObjectNode before) {
+        return changes(subresource) || isTerminating(pod) != isTerminating(before);
+    }
+
+    private static boolean isTerminating(ObjectNode pod) {
+        return pod.path("spec").path("activeDeadlineSeconds").isNumber();
+    }
+
     @Override
     public boolean counts(String name) {
         return NAMES.contains(name)
@@ -147,7 +157,7 @@ record PodUsage() implements Usage {
     @Override
     public boolean inScope(ObjectNode pod, Scope scope) {
         boolean bestEffort = Fields.text(pod, "status", "qosClass").equals("BestEffort");
-        boolean terminating = pod.path("spec").path("activeDeadlineSeconds").isNumber();
+        boolean terminating = isTerminating(pod);
         return switch (scope.name()) {
             case "Terminating" -> terminating;
             case "NotTerminating" -> !terminating;

@@ -59,6 +59,21 @@ public final class QuotaPlan {
      */
     public static Outcome of(
             List<ObjectNode> quotas, Usage usage, ObjectNode object, Optional<ObjectNode> before) {
+        return plan(quotas, usage, object, before, true);
+    }
+
+    /** As {@link #of}, but may exceed a limit: a status reports what is in use already. */
+    public static Outcome ofStatus(
+            List<ObjectNode> quotas, Usage usage, ObjectNode object, Optional<ObjectNode> before) {
+        return plan(quotas, usage, object, before, false);
+    }
+
+    private static Outcome plan(
+            List<ObjectNode> quotas,
+            Usage usage,
+            ObjectNode object,
+            Optional<ObjectNode> before,
+            boolean limited) {
         var counting = quotas.stream().filter(quota -> counts(quota, usage, object)).toList();
         for (var quota : counting) {
             var names = new TreeSet<>(hard(quota).keySet());
@@ -82,10 +97,15 @@ public final class QuotaPlan {
             return new Outcome.Refused(
                     "quota usage is negative for resource(s): " + String.join(",", negative));
         }
-        var more = difference(usedNow, before.map(usage::of).orElse(new TreeMap<>()));
+
         var charges = new ArrayList<Charge>();
         for (var quota : counting) {
-            var requested = masked(more, hard(quota).keySet());
+            // An object that enters a quota's scope is charged in full.
+            var charged =
+                    before.filter(old -> counts(quota, usage, old))
+                            .map(usage::of)
+                            .orElseGet(TreeMap::new);
+            var requested = masked(difference(usedNow, charged), hard(quota).keySet());
             if (requested.isEmpty()) {
                 continue;
             }
@@ -96,7 +116,7 @@ public final class QuotaPlan {
                     name ->
                             requested.get(name).signum() < 0
                                     || after.get(name).compareTo(hard(quota).get(name)) <= 0);
-            if (!exceeded.isEmpty()) {
+            if (limited && !exceeded.isEmpty()) {
                 return exceeded(quota, requested, exceeded);
             }
             charges.add(new Charge(quota, after));

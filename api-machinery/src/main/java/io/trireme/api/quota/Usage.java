@@ -27,6 +27,11 @@ public interface Usage {
     /** Whether a change may use more; else only a new object does. */
     boolean changes(String subresource);
 
+    /** Whether one particular update is checked against quotas. */
+    default boolean changes(String subresource, ObjectNode object, ObjectNode before) {
+        return changes(subresource);
+    }
+
     /** Whether objects use an amount of this name at all. */
     boolean counts(String name);
 

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Claims of volumes and the storage they ask for, in all and of each class. */
 record VolumeClaimUsage() implements Usage {
@@ -24,6 +25,21 @@ record VolumeClaimUsage() implements Usage {
     @Override
     public boolean changes(String subresource) {
         return subresource.isEmpty() || subresource.equals("status");
+    }
+
+    /** Most status updates, such as the binding of a claim, change neither usage nor scope. */
+    @Override
+    public boolean changes(String subresource, ObjectNode claim, ObjectNode before) {
+        return subresource.isEmpty()
+                || Stream.of(
+                                "allocatedResources",
+                                "currentVolumeAttributesClassName",
+                                "modifyVolumeStatus")
+                        .anyMatch(
+                                field ->
+                                        !Fields.same(
+                                                Fields.at(claim, "status", field),
+                                                Fields.at(before, "status", field)));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.trireme.apiserver.registry;
 
 import io.trireme.api.GroupVersionKind;
+import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.resource.ResourceDefinition;
 import io.trireme.api.schema.SchemaCatalog;
@@ -214,7 +215,11 @@ final class SubresourceVerbs {
         var scale = patching.applyConfig(request.body(), Subresources.SCALE, context);
         Preconditions.requireIdentity(context, scale);
         var resource = context.resource();
-        admitScale(context, scale, live);
+        // Admission sees a whole Scale; only its spec is applied.
+        var merged = before(resource, live);
+        Fields.copy(scale, merged, "spec");
+        admitScale(context, merged, live);
+        Fields.copy(merged, scale, "spec");
         var kind = resource.definition().kind();
         var config =
                 JsonNodeFactory.instance

@@ -209,4 +209,52 @@ final class AdmissionPluginsTest {
         assertDenied(
                 403, terminating, api.post(namespace + "/serviceaccounts/default/token", "{}"));
     }
+
+    private void quota(String resource, String hard, String used, String more)
+            throws InterruptedException {
+        String limit = "'hard': {'%s': '%s'}".formatted(resource, hard);
+        api.create(
+                DEFAULT + "resourcequotas",
+                "{'metadata': {'name': 'q'}, 'spec': {" + limit + more + "}}");
+        api.patch(
+                DEFAULT + "resourcequotas/q/status",
+                "{'status': {%s, 'used': {'%s': '%s'}}}".formatted(limit, resource, used));
+        api.registry.catchUp();
+    }
+
+    @Test
+    void podThatEntersAQuotasScopeIsCharged() throws Exception {
+        quota("pods", "1", "0", ", 'scopes': ['Terminating']");
+        api.create(PODS, pod("a", ""));
+        api.create(PODS, pod("b", ""));
+        String deadline = "{'spec': {'activeDeadlineSeconds': 60}}";
+
+        assertEquals(200, api.patch(PODS + "/a", deadline).status());
+        assertDenied(
+                403,
+                "requested: pods=1, used: pods=1, limited: pods=1",
+                api.patch(PODS + "/b", deadline));
+    }
+
+    @Test
+    void statusOfAClaimIsChargedBeyondTheQuota() throws Exception {
+        quota("requests.storage", "1Gi", "0", "");
+        api.create(
+                DEFAULT + "persistentvolumeclaims",
+                """
+                {'metadata': {'name': 'c'}, 'spec': {'accessModes': ['ReadWriteOnce'],
+                 'resources': {'requests': {'storage': '1Gi'}}}}""");
+
+        var grown =
+                api.patch(
+                        DEFAULT + "persistentvolumeclaims/c/status",
+                        "{'status': {'allocatedResources': {'storage': '2Gi'}}}");
+
+        assertEquals(200, grown.status(), grown::body);
+        assertEquals(
+                "2Gi",
+                api.registry
+                        .get(DEFAULT + "resourcequotas/q")
+                        .text("/status/used/requests.storage"));
+    }
 }

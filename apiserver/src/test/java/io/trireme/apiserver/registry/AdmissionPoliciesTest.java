@@ -171,6 +171,19 @@ final class AdmissionPoliciesTest {
                 api.patch(DEFAULT + "replicationcontrollers/r/scale", "{'spec': {'replicas': 9}}");
 
         assertEquals("3", scaled.text("/spec/replicas"), scaled::body);
+
+        require(
+                "p",
+                rule("UPDATE", "/v1/replicationcontrollers/scale"),
+                "object.status.selector == `a=b`");
+        var applied =
+                api.registry.call(
+                        "PATCH",
+                        DEFAULT + "replicationcontrollers/r/scale?fieldManager=m&force=true",
+                        HttpHeaders.of("Content-Type", "application/apply-patch+yaml"),
+                        json(
+                                "{'apiVersion': 'autoscaling/v1', 'kind': 'Scale', 'metadata': {'name': 'r'}, 'spec': {'replicas': 9}}"));
+        assertEquals("3", applied.text("/spec/replicas"), applied::body);
     }
 
     @Test

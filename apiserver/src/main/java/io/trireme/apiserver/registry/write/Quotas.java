@@ -79,7 +79,8 @@ public final class Quotas {
         }
         var counted = Usage.of(resource(context));
         if (counted.isEmpty()
-                || (before.isPresent() && !counted.get().changes(context.subresource()))) {
+                || (before.isPresent()
+                        && !counted.get().changes(context.subresource(), object, before.get()))) {
             return Attached.NOTHING;
         }
         var range = KeyRange.prefix(quotas.key(context.namespace(), ""));
@@ -91,7 +92,11 @@ public final class Quotas {
             return before.isPresent() ? Attached.NOTHING : none(range);
         }
         var usage = counted.get();
-        return switch (QuotaPlan.of(live, usage, object, before)) {
+        var outcome =
+                context.subresource().equals("status")
+                        ? QuotaPlan.ofStatus(live, usage, object, before)
+                        : QuotaPlan.of(live, usage, object, before);
+        return switch (outcome) {
             case Outcome.Refused(String reason) ->
                     throw Failures.forbidden(
                             resource(context), ObjectMeta.name(object), reason, List.of());
