@@ -102,7 +102,7 @@ final class ArchitectureTest {
     static final ArchRule DECISIONS_KNOW_ONLY_SHARED_TYPES =
             noClasses()
                     .that()
-                    .resideInAPackage(ROOT + ".rbac")
+                    .resideInAnyPackage(ROOT + ".rbac", ROOT + ".authorization")
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(

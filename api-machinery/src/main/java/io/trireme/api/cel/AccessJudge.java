@@ -7,8 +7,14 @@ import java.util.Optional;
 public interface AccessJudge {
     Answer judge(Question question);
 
-    /** As a role would allow or not. */
-    record Answer(boolean allowed, String reason) {}
+    /**
+     * @param error why an authorizer could not decide; empty if all could
+     */
+    record Answer(boolean allowed, String reason, String error) {
+        public Answer(boolean allowed, String reason) {
+            this(allowed, reason, "");
+        }
+    }
 
     /** An account of a namespace. */
     record ServiceAccount(String namespace, String name) {}
@@ -26,5 +32,7 @@ public interface AccessJudge {
             String resource,
             String subresource,
             String namespace,
-            String name) {}
+            String name,
+            String fieldSelector,
+            String labelSelector) {}
 }

@@ -39,7 +39,9 @@ final class AuthorizerLibrary {
                     question.resource(),
                     subresource,
                     question.namespace(),
-                    question.name());
+                    question.name(),
+                    question.fieldSelector(),
+                    question.labelSelector());
         }
 
         Check subresource(String subresource) {
@@ -47,6 +49,14 @@ final class AuthorizerLibrary {
         }
 
         Check object(String namespace, String name) {
+            return narrowed(namespace, name, question.fieldSelector(), question.labelSelector());
+        }
+
+        Check selectors(String fields, String labels) {
+            return narrowed(question.namespace(), question.name(), fields, labels);
+        }
+
+        private Check narrowed(String namespace, String name, String fields, String labels) {
             return new Check(
                     authorizer,
                     new Question(
@@ -57,7 +67,9 @@ final class AuthorizerLibrary {
                             question.resource(),
                             question.subresource(),
                             namespace,
-                            name));
+                            name,
+                            fields,
+                            labels));
         }
     }
 
@@ -66,7 +78,7 @@ final class AuthorizerLibrary {
     static Check check(Authorizer authorizer, String group, String resource) {
         return new Check(
                 authorizer,
-                new Question(authorizer.account(), "", "", group, resource, "", "", ""));
+                new Question(authorizer.account(), "", "", group, resource, "", "", "", "", ""));
     }
 
     static void register(Map<String, Implementation> into) {
@@ -87,6 +99,8 @@ final class AuthorizerLibrary {
                                     authorizer.account(),
                                     "",
                                     (String) args[1],
+                                    "",
+                                    "",
                                     "",
                                     "",
                                     "",
@@ -117,15 +131,24 @@ final class AuthorizerLibrary {
                     var check = (Check) args[0];
                     return check.object(check.question().namespace(), (String) args[1]);
                 });
-        // Roles know no selectors, so what they allow does not depend on any.
-        into.put("authorizer_fieldselector", (args, _) -> args[0]);
-        into.put("authorizer_labelselector", (args, _) -> args[0]);
+        into.put(
+                "authorizer_fieldselector",
+                (args, _) -> {
+                    var check = (Check) args[0];
+                    return check.selectors((String) args[1], check.question().labelSelector());
+                });
+        into.put(
+                "authorizer_labelselector",
+                (args, _) -> {
+                    var check = (Check) args[0];
+                    return check.selectors(check.question().fieldSelector(), (String) args[1]);
+                });
         into.put("pathcheck_check", (args, _) -> ((Check) args[0]).with((String) args[1]));
         into.put("resourcecheck_check", (args, _) -> ((Check) args[0]).with((String) args[1]));
         into.put("decision_allowed", (args, _) -> ((Answer) args[0]).allowed());
         into.put("decision_reason", (args, _) -> ((Answer) args[0]).reason());
-        into.put("decision_errored", (_, _) -> false);
-        into.put("decision_error", (_, _) -> "");
+        into.put("decision_errored", (args, _) -> !((Answer) args[0]).error().isEmpty());
+        into.put("decision_error", (args, _) -> ((Answer) args[0]).error());
         into.put(
                 "string_jsonpatch_escapeKey_string",
                 (args, _) -> ((String) args[0]).replace("~", "~0").replace("/", "~1"));

@@ -8,7 +8,7 @@ import io.trireme.apiserver.rbac.Authorizer;
 
 import java.util.List;
 
-/** The step that refuses with 403 what no role allows. */
+/** The step that rejects what no authorizer allows. */
 final class Authorization {
     private final Authorizer authorizer;
 
@@ -17,10 +17,13 @@ final class Authorization {
     }
 
     /**
-     * @throws ApiStatusException 403 in Kubernetes' words
+     * @throws ApiStatusException 403 in Kubernetes' words, or 500 if an authorizer failed
      */
     void check(Attributes request) {
         var decision = authorizer.decide(request);
+        if (!decision.allowed() && !decision.error().isEmpty()) {
+            throw new ApiStatusException(ApiStatus.internal(decision.error()));
+        }
         if (!decision.allowed()) {
             throw new ApiStatusException(refusal(request, decision.reason()));
         }

@@ -171,7 +171,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             held.flowHeaders = route::addTo;
             held.permit = concurrency.enter(route, request, info, user);
             try (var _ = concurrency.enterSetup(route, request, info, user)) {
-                authorization.check(Attributes.of(info, user));
+                authorization.check(Attributes.of(info, user, request.query()));
                 return handler.handle(BearerProtocol.takenFrom(request), info, user);
             }
         } catch (RuntimeException | InterruptedException e) {

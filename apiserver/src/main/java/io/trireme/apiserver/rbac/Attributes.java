@@ -1,12 +1,14 @@
 package io.trireme.apiserver.rbac;
 
+import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
 
 /**
- * What authorization decides on.
+ * The input of an authorization decision.
  *
  * @param path only for requests that are not for a resource
+ * @param version {@code *} for any
  */
 public record Attributes(
         User user,
@@ -17,9 +19,46 @@ public record Attributes(
         String resource,
         String subresource,
         String name,
-        String path) {
+        String path,
+        String version,
+        Selectors selectors) {
+
+    /** For any version, and without selectors. */
+    public Attributes(
+            User user,
+            String verb,
+            boolean resourceRequest,
+            String namespace,
+            String group,
+            String resource,
+            String subresource,
+            String name,
+            String path) {
+        this(
+                user,
+                verb,
+                resourceRequest,
+                namespace,
+                group,
+                resource,
+                subresource,
+                name,
+                path,
+                "*",
+                Selectors.NONE);
+    }
 
     public static Attributes of(RequestInfo info, User user) {
+        return of(info, user, QueryParameters.EMPTY);
+    }
+
+    /** With the selectors of the query, if the request is for a collection. */
+    public static Attributes of(RequestInfo info, User user, QueryParameters query) {
+        boolean collection =
+                switch (info.verb()) {
+                    case "list", "watch", "deletecollection" -> info.parts().size() == 1;
+                    case String _ -> false;
+                };
         return new Attributes(
                 user,
                 info.verb(),
@@ -29,7 +68,11 @@ public record Attributes(
                 info.resource(),
                 info.subresource(),
                 info.name(),
-                info.path());
+                info.path(),
+                info.version(),
+                collection
+                        ? new Selectors(query.text("fieldSelector"), query.text("labelSelector"))
+                        : Selectors.NONE);
     }
 
     /** The resource as rules name it: {@code pods} or {@code pods/log}. */
@@ -39,6 +82,16 @@ public record Attributes(
 
     public Attributes withVerb(String verb) {
         return new Attributes(
-                user, verb, resourceRequest, namespace, group, resource, subresource, name, path);
+                user,
+                verb,
+                resourceRequest,
+                namespace,
+                group,
+                resource,
+                subresource,
+                name,
+                path,
+                version,
+                selectors);
     }
 }

@@ -4,34 +4,66 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.User;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Decides by group and by RBAC. */
+/**
+ * The chain of authorizers. The group {@code system:masters} and the health checks are always
+ * allowed. Otherwise the first link that allows or denies decides.
+ */
 public final class Authorizer {
     /** Open to all, as by Kubernetes' --authorization-always-allow-paths. */
     private static final Set<String> ALWAYS_ALLOWED = Set.of("/healthz", "/livez", "/readyz");
 
     private final Supplier<RbacPolicy> policy;
     private final BooleanSupplier loaded;
+    private final List<Link> links;
 
-    /**
-     * @param loaded whether the stored roles are known; while they are not, who needs them gets a
-     *     503 and not a 403, which a client would take for final
-     */
-    public Authorizer(RbacIndex index, BooleanSupplier loaded) {
-        this(index::policy, loaded);
+    /** One authorizer of the chain. Any thread may call it. */
+    @FunctionalInterface
+    public interface Link {
+        Decision decide(Attributes request);
+
+        /** Present if this link may grant the user rights that it cannot list. */
+        default Optional<String> reasonRulesIncomplete(User user) {
+            return Optional.empty();
+        }
     }
 
-    private Authorizer(Supplier<RbacPolicy> policy, BooleanSupplier loaded) {
+    /**
+     * A chain of RBAC alone.
+     *
+     * @param loaded whether the stored roles are known; until then a caller gets 503 instead of
+     *     403, which a client would take for final
+     */
+    public Authorizer(RbacIndex index, BooleanSupplier loaded) {
+        this(index::policy, loaded, List::of);
+    }
+
+    private Authorizer(
+            Supplier<RbacPolicy> policy, BooleanSupplier loaded, Function<Link, List<Link>> chain) {
         this.policy = policy;
         this.loaded = loaded;
+        this.links = List.copyOf(chain.apply(request -> policy.get().decide(request)));
     }
 
     /** Decides by what was stored at one moment. */
     public static Authorizer of(RbacPolicy policy) {
-        return new Authorizer(() -> policy, () -> true);
+        return new Authorizer(() -> policy, () -> true, List::of);
+    }
+
+    /**
+     * Returns an authorizer with another chain.
+     *
+     * @param chain takes the RBAC link and returns all links in order
+     */
+    public Authorizer withChain(Function<Link, List<Link>> chain) {
+        return new Authorizer(policy, loaded, chain);
     }
 
     /**
@@ -39,23 +71,48 @@ public final class Authorizer {
      */
     public Decision decide(Attributes request) {
         if (request.user().in(User.MASTERS)) {
-            return new Decision(true, "");
+            return Decision.ALLOW;
         }
-        boolean open = !request.resourceRequest() && ALWAYS_ALLOWED.contains(request.path());
+        if (!request.resourceRequest() && ALWAYS_ALLOWED.contains(request.path())) {
+            // A probe never waits for a webhook. RBAC only supplies the reason.
+            var byRole = loaded.getAsBoolean() ? policy.get().decide(request) : Decision.ALLOW;
+            return byRole.allowed() ? byRole : Decision.ALLOW;
+        }
         if (!loaded.getAsBoolean()) {
-            if (open) {
-                return new Decision(true, "");
-            }
             throw new ApiStatusException(
                     ApiStatus.unavailable("the server has not loaded its roles yet", 1));
         }
-        var decision = policy.get().decide(request);
-        return open && !decision.allowed() ? new Decision(true, "") : decision;
+        return askLinks(request);
     }
 
-    /** Every rule that applies to a user in a namespace, and what could not be found. */
+    private Decision askLinks(Attributes request) {
+        var reasons = new ArrayList<String>();
+        var errors = new ArrayList<String>();
+        for (var link : links) {
+            var decision = link.decide(request);
+            if (decision.allowed() || decision.denied()) {
+                return decision;
+            }
+            if (!decision.reason().isEmpty()) {
+                reasons.add(decision.reason());
+            }
+            if (!decision.error().isEmpty()) {
+                errors.add(decision.error());
+            }
+        }
+        return new Decision(false, false, String.join("\n", reasons), RbacPolicy.joined(errors));
+    }
+
+    /** Every RBAC rule that applies to a user in a namespace, and what could not be found. */
     public RbacPolicy.Rules rulesFor(User user, String namespace) {
         return policy.get().rulesFor(user, namespace);
+    }
+
+    /** Present if the user may have rights beyond {@link #rulesFor}. */
+    public Optional<String> reasonRulesIncomplete(User user) {
+        var reasons =
+                links.stream().flatMap(link -> link.reasonRulesIncomplete(user).stream()).toList();
+        return reasons.isEmpty() ? Optional.empty() : Optional.of(RbacPolicy.joined(reasons));
     }
 
     RbacPolicy policy() {

@@ -34,7 +34,7 @@ public record PolicyRule(
         return array.valueStream().map(JsonNode::asString).toList();
     }
 
-    boolean allows(Attributes request) {
+    public boolean allows(Attributes request) {
         if (!matches(verbs, request.verb())) {
             return false;
         }

@@ -166,7 +166,7 @@ public final class RbacPolicy {
         for (var grant : grantsOf(user, namespace)) {
             rules.addAll(rulesOf(grant, errors));
         }
-        return new Rules(List.copyOf(rules), errors.isEmpty() ? "" : joined(errors));
+        return new Rules(List.copyOf(rules), joined(errors));
     }
 
     /** The rules of one role, if there is such a role. */
@@ -208,8 +208,9 @@ public final class RbacPolicy {
     }
 
     /** As Kubernetes prints an aggregate of errors. */
-    private static String joined(List<String> errors) {
+    static String joined(List<String> errors) {
         var distinct = errors.stream().distinct().toList();
-        return distinct.size() == 1 ? distinct.getFirst() : "[" + String.join(", ", distinct) + "]";
+        String all = String.join(", ", distinct);
+        return distinct.size() > 1 ? "[" + all + "]" : all;
     }
 }

@@ -1,5 +1,6 @@
 /**
- * RBAC: an immutable snapshot of roles and bindings, and the authorization decisions made on it.
+ * The chain of authorizers, and RBAC: an immutable snapshot of roles and bindings, and the
+ * decisions made on it.
  *
  * <p>Pure except for {@link io.trireme.apiserver.rbac.RbacIndex}, which reads stored roles through
  * an {@code ObjectReader}. After a role or binding changes, the snapshot is rebuilt before the next

@@ -20,6 +20,7 @@ import io.trireme.apiserver.WarningHeader;
 import io.trireme.apiserver.aggregation.Aggregation;
 import io.trireme.apiserver.aggregation.RemoteAggregation;
 import io.trireme.apiserver.aggregation.RemoteCalls;
+import io.trireme.apiserver.authorization.NodeAuthorizer;
 import io.trireme.apiserver.rbac.Authorizer;
 import io.trireme.apiserver.rbac.RbacIndex;
 import io.trireme.apiserver.registry.admission.ActiveNamespaces;
@@ -139,7 +140,9 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
                                                 new TokenObjects(reader, live, tokenUses),
                                                 time));
         rbac = RbacIndex.open(reader);
-        authorizer = new Authorizer(rbac, feed::loaded);
+        var listing = new Listing(store, feed, nanoTime);
+        var nodes = new NodeAuthorizer(new CachedNodeGraph(caches, listing));
+        authorizer = new Authorizer(rbac, feed::loaded).withChain(roles -> List.of(nodes, roles));
         var upstream = new Upstream(config.others().upstream(), metrics);
         var services = new ServiceEndpoints(reader, random);
         var webhookCalls = new WebhookCalls(upstream, services);
@@ -157,7 +160,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
                         served,
                         reviewers.all());
         replies = new Replies(clock, replyMemory);
-        var listing = new Listing(store, feed, nanoTime);
+
         catalog = new PresentCatalog(served, listing);
         lookup = new ResourceLookup(served, storage, listing);
         var guard = new WriteGuard(authorizer, listing, served);
@@ -393,7 +396,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         return reader;
     }
 
-    /** Decides by the stored roles and bindings, as this server's caches know them. */
+    /** The chain of authorizers, which decides by this server's caches. */
     public Authorizer authorizer() {
         return authorizer;
     }

@@ -115,6 +115,13 @@ final class Upkeep implements AutoCloseable {
         var chores =
                 new ArrayList<Chore>(
                         List.of(bootstrap, endpoints, parts.tokenUses().writing(objects)));
+        String rbac = "rbac.authorization.k8s.io";
+        chores.add(
+                new RetiredGrants(
+                        parts.store(),
+                        resource(rbac, "v1", "clusterroles"),
+                        resource(rbac, "v1", "clusterrolebindings"),
+                        parts.writes().deletion()));
         var leases = resource("coordination.k8s.io", "v1", "leases");
         config.endpoint()
                 .identity()

@@ -29,6 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The reviews: who am I, may I, may they, what may I, whose token is this. They are answered and
@@ -189,6 +191,8 @@ public final class AccessReviews implements ApiHandler {
         validate(spec, user, namesSubject);
         var resource = spec.path("resourceAttributes");
         var other = spec.path("nonResourceAttributes");
+        var selectors = ReviewSelectors.of(resource);
+        String version = resource.path("version").asString("");
         var decision =
                 authorizer.decide(
                         new Attributes(
@@ -200,15 +204,29 @@ public final class AccessReviews implements ApiHandler {
                                 resource.path("resource").asString(""),
                                 resource.path("subresource").asString(""),
                                 resource.path("name").asString(""),
-                                other.path("path").asString("")));
+                                other.path("path").asString(""),
+                                version.isEmpty() ? "*" : version,
+                                selectors.selectors()));
         var reply = JsonNodeFactory.instance.objectNode();
         reply.set("spec", ordered(spec));
         var status = reply.putObject("status").put("allowed", decision.allowed());
+        if (decision.denied()) {
+            status.put("denied", true);
+        }
         if (!decision.reason().isEmpty()) {
             status.put("reason", decision.reason());
         }
-        ReviewSelectors.problem(resource).ifPresent(why -> status.put("evaluationError", why));
+        var errors = Stream.concat(Stream.of(decision.error()), selectors.problems().stream());
+        putErrors(status, errors, "; ");
         return reply;
+    }
+
+    private static void putErrors(ObjectNode status, Stream<String> errors, String separator) {
+        String all =
+                errors.filter(error -> !error.isEmpty()).collect(Collectors.joining(separator));
+        if (!all.isEmpty()) {
+            status.put("evaluationError", all);
+        }
     }
 
     private static void validate(JsonNode spec, User user, boolean namesSubject) {
@@ -291,10 +309,9 @@ public final class AccessReviews implements ApiHandler {
                 rule.nonResourceUrls().forEach(one.putArray("nonResourceURLs")::add);
             }
         }
-        status.put("incomplete", false);
-        if (!found.error().isEmpty()) {
-            status.put("evaluationError", found.error());
-        }
+        var incomplete = authorizer.reasonRulesIncomplete(user);
+        status.put("incomplete", incomplete.isPresent());
+        putErrors(status, Stream.of(incomplete.orElse(""), found.error()), ", ");
         return reply;
     }
 

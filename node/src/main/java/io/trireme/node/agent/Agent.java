@@ -5,6 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.trireme.api.names.NodeLabels;
 import io.trireme.apiserver.http.ServerStartException;
 import io.trireme.client.ApiClient;
 import io.trireme.client.events.ApiEventRecorder;
@@ -37,7 +38,9 @@ import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -158,7 +161,7 @@ public final class Agent implements AutoCloseable {
                         Optional.of(clusterDns),
                         config.dns().domain(),
                         config.dns().resolvConf(),
-                        settings.nodeLabels(),
+                        permitted(settings.nodeLabels()),
                         settings.taints(),
                         settings.maxPods(),
                         settings.port());
@@ -230,5 +233,19 @@ public final class Agent implements AutoCloseable {
                         .log("cannot close a part of the agent");
             }
         }
+    }
+
+    /** The API server would reject the whole Node for one restricted label. */
+    private static Map<String, String> permitted(Map<String, String> labels) {
+        var permitted = new TreeMap<>(labels);
+        var restricted = labels.keySet().stream().filter(NodeLabels::isRestricted).toList();
+        if (!restricted.isEmpty()) {
+            log.atWarn()
+                    .addKeyValue("labels", restricted)
+                    .log(
+                            "ignoring labels that a node cannot set on itself; use kubectl label node");
+            restricted.forEach(permitted::remove);
+        }
+        return permitted;
     }
 }

@@ -44,6 +44,7 @@ public final class AdmissionChain {
                         new NamespaceLifecycle(namespaces),
                         limitRanger,
                         serviceAccount,
+                        new NodeRestriction(reader, live, authorizer),
                         new NewNodeTaint(),
                         priority,
                         tolerations,

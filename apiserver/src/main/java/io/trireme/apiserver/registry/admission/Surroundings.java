@@ -14,6 +14,7 @@ import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.ServedResources;
+import io.trireme.apiserver.rbac.Selectors;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -59,8 +60,10 @@ public record Surroundings(
                                 question.resource(),
                                 question.subresource(),
                                 question.name(),
-                                question.path()));
-        return new AccessJudge.Answer(decision.allowed(), decision.reason());
+                                question.path(),
+                                "*",
+                                new Selectors(question.fieldSelector(), question.labelSelector())));
+        return new AccessJudge.Answer(decision.allowed(), decision.reason(), decision.error());
     }
 
     private static User user(AccessJudge.ServiceAccount account) {

@@ -1,0 +1,58 @@
+package io.trireme.apiserver.registry;
+
+import io.trireme.api.kinds.Fields;
+import io.trireme.apiserver.registry.object.Resource;
+import io.trireme.apiserver.registry.object.StoredObject;
+import io.trireme.apiserver.registry.write.Chore;
+import io.trireme.apiserver.registry.write.Deletion;
+import io.trireme.store.ClusterVersion;
+import io.trireme.store.Store;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Deletes the broad grants that servers of the first release create and depend on, once the cluster
+ * version shows that none of them is a member. An object that an operator has marked {@code
+ * autoupdate: "false"} stays.
+ */
+record RetiredGrants(Store store, Resource roles, Resource bindings, Deletion deletion)
+        implements Chore {
+    private static final Logger log = LoggerFactory.getLogger(RetiredGrants.class);
+
+    /** Every server of this version has the Node authorizer and an account per controller. */
+    private static final ClusterVersion SINCE = new ClusterVersion(2);
+
+    @Override
+    public void round() throws InterruptedException {
+        if (store.clusterVersion().isAtLeast(SINCE)) {
+            delete(bindings, "trireme:nodes");
+            delete(bindings, "trireme:controllers");
+            delete(roles, "trireme:controllers");
+        }
+    }
+
+    private void delete(Resource resource, String name) throws InterruptedException {
+        var found = resource.cache().find(name);
+        if (found.flatMap(StoredObject::findTree)
+                .filter(RetiredGrants::isAutoUpdated)
+                .isPresent()) {
+            deletion.deleteSeen(resource, found.get());
+            log.atInfo()
+                    .addKeyValue("resource", resource.name())
+                    .addKeyValue("name", name)
+                    .log("retired bootstrap grant deleted");
+        }
+    }
+
+    private static boolean isAutoUpdated(JsonNode object) {
+        return !Fields.text(
+                        object,
+                        "metadata",
+                        "annotations",
+                        "rbac.authorization.kubernetes.io/autoupdate")
+                .equals("false");
+    }
+}
