@@ -122,7 +122,7 @@ final class AdmissionTypes {
 
     private AdmissionTypes() {}
 
-    private static StructType struct(String name, Map<String, CelType> fields) {
+    static StructType struct(String name, Map<String, CelType> fields) {
         var types = ImmutableMap.copyOf(fields);
         return StructType.create(
                 name, types.keySet(), field -> Optional.ofNullable(types.get(field)));

@@ -3,6 +3,7 @@ package io.trireme.apiserver.registry;
 import static java.util.Objects.requireNonNull;
 
 import io.trireme.api.kinds.catalog.FeatureGate;
+import io.trireme.apiserver.authorization.AuthorizationConfig;
 import io.trireme.apiserver.registry.admission.DefaultTolerations;
 import io.trireme.apiserver.registry.connect.KubeletConfig;
 import io.trireme.apiserver.registry.service.ServiceNetwork;
@@ -103,13 +104,18 @@ public record RegistryConfig(
      * @param kubelets how those of nodes are
      * @param frontProxy who this server is to aggregated API servers. Empty: they take all requests
      *     that are passed on for anonymous ones
+     * @param authorization the authorization webhooks, in their order with the built-in authorizers
      */
     public record OtherServers(
-            UpstreamConfig upstream, KubeletConfig kubelets, Optional<ClientIdentity> frontProxy) {
+            UpstreamConfig upstream,
+            KubeletConfig kubelets,
+            Optional<ClientIdentity> frontProxy,
+            AuthorizationConfig authorization) {
         public OtherServers {
             requireNonNull(upstream, "upstream");
             requireNonNull(kubelets, "kubelets");
             requireNonNull(frontProxy, "frontProxy");
+            requireNonNull(authorization, "authorization");
         }
     }
 
@@ -119,7 +125,10 @@ public record RegistryConfig(
                 new ServiceNetwork("10.0.0.0/24", 30000, 32767),
                 new Endpoint(Optional.empty(), 6443, Optional.empty()),
                 new OtherServers(
-                        UpstreamConfig.defaults(), KubeletConfig.defaults(), Optional.empty()),
+                        UpstreamConfig.defaults(),
+                        KubeletConfig.defaults(),
+                        Optional.empty(),
+                        AuthorizationConfig.DEFAULT),
                 Duration.ofHours(1),
                 true,
                 Set.of(),
@@ -167,11 +176,19 @@ public record RegistryConfig(
     }
 
     public RegistryConfig withUpstream(UpstreamConfig upstream, KubeletConfig kubelets) {
-        return with(new OtherServers(upstream, kubelets, others.frontProxy()));
+        return with(
+                new OtherServers(upstream, kubelets, others.frontProxy(), others.authorization()));
     }
 
     public RegistryConfig withFrontProxy(Optional<ClientIdentity> identity) {
-        return with(new OtherServers(others.upstream(), others.kubelets(), identity));
+        return with(
+                new OtherServers(
+                        others.upstream(), others.kubelets(), identity, others.authorization()));
+    }
+
+    public RegistryConfig withAuthorization(AuthorizationConfig chain) {
+        return with(
+                new OtherServers(others.upstream(), others.kubelets(), others.frontProxy(), chain));
     }
 
     private RegistryConfig with(OtherServers changed) {

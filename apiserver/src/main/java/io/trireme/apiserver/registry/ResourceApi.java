@@ -20,7 +20,6 @@ import io.trireme.apiserver.WarningHeader;
 import io.trireme.apiserver.aggregation.Aggregation;
 import io.trireme.apiserver.aggregation.RemoteAggregation;
 import io.trireme.apiserver.aggregation.RemoteCalls;
-import io.trireme.apiserver.authorization.NodeAuthorizer;
 import io.trireme.apiserver.rbac.Authorizer;
 import io.trireme.apiserver.rbac.RbacIndex;
 import io.trireme.apiserver.registry.admission.ActiveNamespaces;
@@ -141,8 +140,11 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
                                                 time));
         rbac = RbacIndex.open(reader);
         var listing = new Listing(store, feed, nanoTime);
-        var nodes = new NodeAuthorizer(new CachedNodeGraph(caches, listing));
-        authorizer = new Authorizer(rbac, feed::loaded).withChain(roles -> List.of(nodes, roles));
+        var graph = new CachedNodeGraph(caches, listing);
+        var order = config.others().authorization();
+        authorizer =
+                new Authorizer(rbac, feed::loaded)
+                        .withChain(roles -> order.links(graph, roles, nanoTime));
         var upstream = new Upstream(config.others().upstream(), metrics);
         var services = new ServiceEndpoints(reader, random);
         var webhookCalls = new WebhookCalls(upstream, services);

@@ -250,7 +250,8 @@ final class ApiServerIT {
     void nodesMayDoWhatNodesDo() throws Exception {
         var node = fixture.pki.client("CN=system:node:n1,O=system:nodes");
         try (var own = fixture.client(Version.HTTP_2, fixture.pki.clientTls(node))) {
-            assertEquals(200, fixture.send(own, fixture.request("/api/v1/nodes")).statusCode());
+            // Authorized by a role of the group; the fixture stores no Nodes.
+            assertEquals(404, fixture.send(own, fixture.request("/api/v1/nodes")).statusCode());
             assertEquals(403, fixture.send(own, fixture.request("/api/v1/pods")).statusCode());
             assertEquals(403, fixture.send(own, fixture.request("/metrics")).statusCode());
         }

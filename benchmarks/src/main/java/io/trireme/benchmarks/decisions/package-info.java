@@ -1,2 +1,4 @@
-/** The speed of the scheduler's decisions on one thread, without an API server. */
+/**
+ * The speed of the scheduler's and the Node authorizer's decisions on one thread, without sockets.
+ */
 package io.trireme.benchmarks.decisions;

@@ -12,9 +12,9 @@ import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
+import io.trireme.apiserver.rbac.Selectors;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.ServedResources;
-import io.trireme.apiserver.rbac.Selectors;
 
 import tools.jackson.databind.node.ObjectNode;
 

@@ -1,0 +1,243 @@
+package io.trireme.deploy.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.api.codec.Json;
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClient;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.ControlPlane;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.join.JoinObjects;
+import io.trireme.deploy.pki.ClusterPki;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.StringEntry;
+import java.net.URISyntaxException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+import javax.net.ssl.SSLContext;
+
+/**
+ * Calls every route and subresource of a server with each of its verbs, as four callers, and
+ * compares what they may do with {@code route-access.txt}. The requests name an object that does
+ * not exist and have an invalid body or selector, so they end just after authorization.
+ */
+final class RouteAccessIT {
+    private static final Path TABLE = Path.of("src/test/resources/route-access.txt");
+    private static final String RBAC =
+            "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings";
+    private static final String NO_MATCH = "?labelSelector=%3D%3D";
+
+    private final List<HttpTransport> transports = new ArrayList<>();
+    private final Set<String> actual = new TreeSet<>();
+    private EmbeddedControlPlane kubernetes;
+    private ApiClient admin;
+    private List<ApiClient> callers;
+
+    @AfterEach
+    void close() {
+        transports.forEach(HttpTransport::close);
+        if (kubernetes != null) {
+            kubernetes.close();
+        }
+    }
+
+    @Test
+    void everyRouteAllowsWhatItsRowSays() throws Exception {
+        open();
+        var expected = new TreeSet<String>();
+        Files.readAllLines(TABLE).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .forEach(line -> expected.add(line.replaceAll(" +", " ")));
+        var paths = ownPaths();
+        expected.stream()
+                .filter(row -> row.startsWith("/"))
+                .forEach(row -> paths.add(row.split(" ", 2)[0]));
+        for (var listed : get("/").path("paths")) {
+            String path = listed.asString();
+            if (path.matches("/api/[^/]+|/apis/[^/]+/[^/]+")) {
+                probeResources(path);
+            }
+            // The row of a discovery document or a single check stands for all of its kind.
+            probePath(path.replaceFirst("^(/apis|/healthz|/livez|/readyz)/.+", "$1/*"), path);
+        }
+        for (String path : paths) {
+            if (!path.endsWith("*")) {
+                probePath(path, path);
+            }
+        }
+
+        var differences = new ArrayList<String>();
+        actual.stream()
+                .filter(row -> !expected.contains(row))
+                .forEach(row -> differences.add("+ " + row));
+        expected.stream()
+                .filter(row -> !actual.contains(row))
+                .forEach(row -> differences.add("- " + row));
+        assertEquals("", String.join("\n", differences), "rows to review in " + TABLE);
+    }
+
+    private void open() throws IOException, InterruptedException {
+        kubernetes = EmbeddedControlPlane.open();
+        admin =
+                client(
+                        TlsContexts.mutual(
+                                kubernetes.ca(), kubernetes.certificate(), kubernetes.key()));
+        JoinObjects.ensure(
+                admin, new HostPort("127.0.0.1", kubernetes.address().getPort()), kubernetes.ca());
+        String binding =
+                "{'metadata':{'name':'e'},'roleRef':{'kind':'ClusterRole','name':'edit'},'subjects':[{'kind':'User','name':'editor'}]}";
+        assertTrue(admin.call(call("POST", RBAC, binding.replace('\'', '"'))).success());
+        // A list waits until the caches, by which the authorizers decide, are current.
+        assertEquals(1, get(RBAC).path("items").size());
+        var node =
+                ClusterPki.openOrCreate(kubernetes.ca().getParent(), Instant.now()).issueNode("n1");
+        callers =
+                List.of(
+                        client(TlsContexts.trusting(Files.readAllBytes(kubernetes.ca()))),
+                        admin.impersonating("nobody"),
+                        client(TlsContexts.mutual(node.ca(), node.certificate(), node.key())),
+                        admin.impersonating("editor"));
+    }
+
+    private ApiClient client(SSLContext tls) {
+        transports.add(
+                new HttpTransport(HttpTransportConfig.of(List.of(kubernetes.address()), tls)));
+        return new ApiClient(transports.getLast());
+    }
+
+    private JsonNode get(String path) throws InterruptedException {
+        var response = admin.call(ApiCall.get(path));
+        assertTrue(response.success(), path);
+        return Json.parse(response.body());
+    }
+
+    /** Trireme's own routes are in no discovery document, so they are read from the classes. */
+    private static Set<String> ownPaths() throws IOException, URISyntaxException {
+        var location =
+                Path.of(
+                        ControlPlane.class
+                                .getProtectionDomain()
+                                .getCodeSource()
+                                .getLocation()
+                                .toURI());
+        if (Files.isDirectory(location)) {
+            return pathConstants(location);
+        }
+        try (var jar = FileSystems.newFileSystem(location)) {
+            return pathConstants(jar.getPath("/"));
+        }
+    }
+
+    private static Set<String> pathConstants(Path root) throws IOException {
+        var paths = new TreeSet<String>();
+        try (var files = Files.walk(root.resolve("io/trireme/deploy"))) {
+            for (Path file : files.filter(one -> one.toString().endsWith(".class")).toList()) {
+                for (var constant : ClassFile.of().parse(file).constantPool()) {
+                    if (constant instanceof StringEntry text
+                            && text.stringValue().matches("/trireme/v1/.*[^/]")) {
+                        paths.add(
+                                text.stringValue()
+                                        .replaceAll("\\(\\[\\^/]\\+\\)|%s|\\x01", "x")
+                                        .replaceFirst("\\?.*", ""));
+                    }
+                }
+            }
+        }
+        assertTrue(paths.contains("/trireme/v1/join/setup"), paths::toString);
+        return paths;
+    }
+
+    private void probePath(String row, String path) throws InterruptedException {
+        probe(
+                row,
+                new TreeMap<>(Map.of("get", ApiCall.get(path), "post", call("POST", path, "{"))));
+    }
+
+    private void probeResources(String groupVersion) throws InterruptedException {
+        String group =
+                groupVersion.startsWith("/apis/") ? "." + groupVersion.split("/", -1)[2] : "";
+        for (var resource : get(groupVersion).path("resources")) {
+            String[] name = resource.path("name").asString().split("/", 2);
+            String subresource = name.length > 1 ? "/" + name[1] : "";
+            String collection =
+                    groupVersion
+                            + (resource.path("namespaced").asBoolean()
+                                    ? "/namespaces/default/"
+                                    : "/")
+                            + name[0];
+            String object = collection + "/x" + subresource;
+            var calls = new TreeMap<String, ApiCall>();
+            for (var verb : resource.path("verbs")) {
+                calls.put(
+                        verb.asString(),
+                        switch (verb.asString()) {
+                            case "get" -> ApiCall.get(object);
+                            case "list" -> ApiCall.get(collection + NO_MATCH);
+                            case "watch" -> ApiCall.get(collection + NO_MATCH + "&watch=true");
+                            case "create" ->
+                                    call("POST", subresource.isEmpty() ? collection : object, "{");
+                            case "update" -> call("PUT", object, "{");
+                            case "patch" -> call("PATCH", object, "{");
+                            case "delete" -> call("DELETE", object, "");
+                            case "deletecollection" -> call("DELETE", collection + NO_MATCH, "");
+                            default -> throw new AssertionError("no request for the verb " + verb);
+                        });
+            }
+            probe(name[0] + group + subresource, calls);
+        }
+    }
+
+    private void probe(String route, Map<String, ApiCall> calls) throws InterruptedException {
+        var row = new StringBuilder(route);
+        for (var caller : callers) {
+            var allowed = new ArrayList<String>();
+            for (var call : calls.entrySet()) {
+                int status = caller.call(call.getValue()).status();
+                assertTrue(
+                        status != 401 && status < 500,
+                        () -> status + " for " + call.getKey() + " " + route);
+                if (status != 403) {
+                    allowed.add(call.getKey());
+                }
+            }
+            row.append(' ')
+                    .append(
+                            allowed.isEmpty()
+                                    ? "-"
+                                    : allowed.size() == calls.size()
+                                            ? "all"
+                                            : String.join(",", allowed));
+        }
+        actual.add(row.toString());
+    }
+
+    private static ApiCall call(String method, String target, String body) {
+        return new ApiCall(
+                method,
+                target,
+                new TreeMap<>(Map.of("content-type", "application/json")),
+                body.getBytes(UTF_8));
+    }
+}
