@@ -98,6 +98,9 @@ etcd-bind: 127.0.0.1:2379
 # Static bearer tokens, one `token,user,uid,"group1,group2"` per line. Optional.
 # token-file: /etc/trireme/tokens.csv
 
+# An AuthorizationConfiguration, which adds webhooks to the authorizers Node and RBAC. Optional; the same on all servers.
+# authorization-config: /etc/trireme/authorization.yaml
+
 # The issuer of service account tokens, and the audiences of tokens that request none (default: the issuer); must
 # be equal on all servers. With an https issuer, OIDC discovery is at /.well-known/openid-configuration. Its
 # jwks_uri defaults to https://API-ADVERTISE/openid/v1/jwks.

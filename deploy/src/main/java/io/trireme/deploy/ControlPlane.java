@@ -267,6 +267,7 @@ public final class ControlPlane implements AutoCloseable {
                         new RegistryConfig.Identity(
                                 config.name(), HostName.find(), advertise.toString()))
                 .withAllowPrivileged(config.allowPrivileged())
+                .withAuthorization(AuthorizationFile.read(config.authorizationConfig()))
                 .withFeatures(config.features())
                 .withTolerations(
                         new DefaultTolerations(

@@ -41,6 +41,7 @@ public record BackupSettings(
                     "etcd-bind",
                     "etcd-members",
                     "token-file",
+                    "authorization-config",
                     "scheduler-config",
                     "backup-dir");
 

@@ -39,6 +39,7 @@ import java.util.stream.Stream;
  * @param features feature gates that are on
  * @param outgoing whom the API server may call
  * @param etcd the store's door for etcd's clients; closed if empty
+ * @param authorizationConfig an AuthorizationConfiguration; empty for Node and RBAC
  * @param tokens what service account tokens say
  * @param upgrade when the cluster version is raised
  * @param controllers which controllers run, and their times
@@ -59,6 +60,7 @@ public record ServerConfig(
         OutgoingSettings outgoing,
         Optional<EtcdDoor> etcd,
         Optional<Path> tokenFile,
+        Optional<Path> authorizationConfig,
         TokenSettings tokens,
         String serviceCidr,
         NetworkConfig network,
@@ -161,6 +163,7 @@ public record ServerConfig(
                 outgoing,
                 etcd,
                 tokenFile,
+                Optional.empty(),
                 tokens,
                 serviceCidr,
                 network,
@@ -236,6 +239,7 @@ public record ServerConfig(
                         OutgoingSettings.load(settings),
                         EtcdDoor.load(settings),
                         settings.findPath("token-file"),
+                        settings.findPath("authorization-config"),
                         TokenSettings.load(settings),
                         serviceCidr,
                         NetworkSettings.load(settings, List.of(serviceCidr.split(",", -1))),

@@ -43,7 +43,7 @@ final class Preflight {
 
     /** A joining server copies these keys from the cluster, but not the files. */
     void checkFiles(ServerConfig server) {
-        Stream.of(server.tokenFile(), server.scheduler().file())
+        Stream.of(server.tokenFile(), server.authorizationConfig(), server.scheduler().file())
                 .flatMap(Optional::stream)
                 .filter(file -> !Files.isReadable(file))
                 .forEach(

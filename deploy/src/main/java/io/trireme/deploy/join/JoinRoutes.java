@@ -142,6 +142,8 @@ public final class JoinRoutes {
         var shared = new TreeMap<>(config.backups().clusterSettings());
         shared.put("cluster-id", config.clusterId());
         config.tokenFile().ifPresent(file -> shared.put("token-file", file.toString()));
+        config.authorizationConfig()
+                .ifPresent(file -> shared.put("authorization-config", file.toString()));
         config.scheduler()
                 .file()
                 .ifPresent(file -> shared.put("scheduler-config", file.toString()));
