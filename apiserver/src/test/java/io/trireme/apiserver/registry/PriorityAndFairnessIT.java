@@ -152,9 +152,14 @@ final class PriorityAndFairnessIT {
 
                 var controllers = User.of(User.CONTROLLER_MANAGER_NAME, User.AUTHENTICATED);
                 var node = User.of("system:node:a", User.NODES, User.AUTHENTICATED);
-                for (var user : new User[] {account("quiet"), controllers, node}) {
+                for (var user : new User[] {account("quiet"), controllers}) {
                     assertEquals(201, call(user, "POST", LEASES, GENERATED).status());
                 }
+                String nodeLeases = LEASES.replace("default", "kube-node-lease");
+                assertEquals(
+                        201,
+                        call(node, "POST", nodeLeases, "{\"metadata\": {\"name\": \"a\"}}")
+                                .status());
                 assertTrue(
                         writes.stream()
                                 .filter(Future::isDone)

@@ -236,7 +236,7 @@ public final class Agent implements AutoCloseable {
     }
 
     /** The API server would reject the whole Node for one restricted label. */
-    private static Map<String, String> permitted(Map<String, String> labels) {
+    static Map<String, String> permitted(Map<String, String> labels) {
         var permitted = new TreeMap<>(labels);
         var restricted = labels.keySet().stream().filter(NodeLabels::isRestricted).toList();
         if (!restricted.isEmpty()) {
