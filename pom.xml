@@ -23,6 +23,7 @@
     <module>leader-election</module>
     <module>control-loops</module>
     <module>node</module>
+    <module>metrics-server</module>
     <module>deploy</module>
     <module>chaos-tests</module>
     <module>benchmarks</module>
@@ -61,6 +62,7 @@
       <dependency><groupId>io.trireme</groupId><artifactId>apiserver</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>leader-election</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.trireme</groupId><artifactId>metrics-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>control-loops</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>deploy</artifactId><version>${project.version}</version></dependency>

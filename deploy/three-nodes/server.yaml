@@ -180,6 +180,9 @@ etcd-bind: 127.0.0.1:2379
 # horizontal-pod-autoscaler-cpu-initialization-period: 5m
 # horizontal-pod-autoscaler-initial-readiness-delay: 30s
 
+# Do not serve metrics.k8s.io, which kubectl top and autoscalers read. See docs/monitoring.md.
+# disable-metrics-server: false
+
 # A KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1) with profiles, plugins and extenders.
 # See docs/scheduler.md.
 # scheduler-config: /etc/trireme/scheduler.yaml

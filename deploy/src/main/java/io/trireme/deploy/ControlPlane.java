@@ -11,6 +11,7 @@ import io.trireme.apiserver.metrics.SummingRegistry;
 import io.trireme.apiserver.registry.RegistryConfig;
 import io.trireme.apiserver.registry.ResourceApi;
 import io.trireme.apiserver.registry.admission.DefaultTolerations;
+import io.trireme.apiserver.registry.connect.KubeletClient;
 import io.trireme.apiserver.server.ApiServer;
 import io.trireme.apiserver.server.ApiServerConfig;
 import io.trireme.apiserver.server.ApiServerParts;
@@ -30,6 +31,8 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.JoinRoutes;
 import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.loopback.LoopbackTransport;
+import io.trireme.deploy.monitoring.MonitoringRoutes;
+import io.trireme.deploy.monitoring.ResourceMetrics;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.RequestSigner;
 import io.trireme.deploy.roles.Roles;
@@ -145,6 +148,14 @@ public final class ControlPlane implements AutoCloseable {
                         resources.reader(),
                         resources.authorizer(),
                         new StatusRoutes(config.name(), store, resources.reader(), ready, clock));
+        var kubelets =
+                new KubeletClient(
+                        registryConfig.others().kubelets(), registryConfig.others().upstream());
+        var metricsServer = parts.add(ResourceMetrics.create(config, resources, kubelets, clock));
+        sources.add(metricsServer.metrics());
+        var monitoring =
+                new MonitoringRoutes(
+                        config.apiAdvertise(), store.members(), resources.reader(), kubelets);
         var system = new CompletableFuture<ApiClient>();
         var joins =
                 new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);
@@ -155,7 +166,7 @@ public final class ControlPlane implements AutoCloseable {
                                 new ApiServerParts(
                                         resources.catalog(),
                                         resources,
-                                        resources.aggregation(),
+                                        metricsServer.aggregation(),
                                         resources.reader(),
                                         resources.authorizer(),
                                         OpenApi.of(resources.catalog(), schemas),
@@ -163,7 +174,11 @@ public final class ControlPlane implements AutoCloseable {
                                         List.of(StoreReadiness.liveness(store)),
                                         ready,
                                         leadsLog,
-                                        new TreeMap<>(Map.of("trireme", joins.before(ownRoutes))),
+                                        new TreeMap<>(
+                                                Map.of(
+                                                        "trireme",
+                                                        joins.before(
+                                                                monitoring.before(ownRoutes)))),
                                         metrics,
                                         sources,
                                         clock,
@@ -192,6 +207,7 @@ public final class ControlPlane implements AutoCloseable {
                                     Membership.recordOwnAddress(config, store.members());
                                     return resources.advertise();
                                 },
+                                () -> ResourceMetrics.start(metricsServer, api, store),
                                 // Last, so that it is the first to stop: others wait for its
                                 // leases.
                                 () ->

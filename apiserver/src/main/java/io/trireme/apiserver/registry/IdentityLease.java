@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * (KEP-1965), as long as it does. Of several servers the one whose store leads takes away those of
  * servers that are gone for good.
  */
-final class IdentityLease implements Chore {
+public final class IdentityLease implements Chore {
     private static final String NAMESPACE = "kube-system";
     private static final String LABEL = "apiserver.kubernetes.io/identity";
     private static final String SERVER = "kube-apiserver";
@@ -76,7 +76,7 @@ final class IdentityLease implements Chore {
      * {@code apiserver-} and a hash. In Kubernetes that is the host's name's, so two servers on one
      * machine would be one.
      */
-    static String name(String server) {
+    public static String name(String server) {
         byte[] hash;
         try {
             hash = MessageDigest.getInstance("SHA-256").digest(server.getBytes(UTF_8));

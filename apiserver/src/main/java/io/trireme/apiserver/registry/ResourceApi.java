@@ -11,6 +11,7 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.ObjectIndex;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.RequestInfo;
@@ -94,6 +95,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
     private final SubresourceVerbs subresourceVerbs;
     private final Optional<ComponentStatuses> componentStatuses;
     private final ObjectReader reader;
+    private final ObjectIndex index;
     private final RbacIndex rbac;
     private final Authorizer authorizer;
     private final Optional<ServiceAccountTokens> tokens;
@@ -125,6 +127,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         served = new ServedResources(resources, definitions);
         feed = new CacheFeed(store, caches.values(), memory);
         reader = new CacheReader(caches);
+        index = new CacheIndex(caches);
         LiveReader live =
                 (resource, namespace, name) ->
                         storage.read(StorageKeys.key(resource, namespace, name))
@@ -396,6 +399,10 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
     /** Stored objects, as this server's caches know them. */
     public ObjectReader reader() {
         return reader;
+    }
+
+    public ObjectIndex index() {
+        return index;
     }
 
     /** The chain of authorizers, which decides by this server's caches. */

@@ -43,6 +43,7 @@ import java.util.stream.Stream;
  * @param tokens what service account tokens say
  * @param upgrade when the cluster version is raised
  * @param controllers which controllers run, and their times
+ * @param metricsServer whether the built-in metrics server runs
  * @param scheduler whether the built-in scheduler runs, and its policy
  */
 public record ServerConfig(
@@ -69,6 +70,7 @@ public record ServerConfig(
         LeaseTimes leases,
         UpgradeSettings upgrade,
         ControllerSettings controllers,
+        boolean metricsServer,
         SchedulerSettings scheduler) {
 
     public static final String SERVICE_CIDR_DEFAULT = "10.0.0.0/24";
@@ -172,6 +174,7 @@ public record ServerConfig(
                 leases,
                 UpgradeSettings.DEFAULT,
                 controllers,
+                true,
                 SchedulerSettings.DEFAULT);
     }
 
@@ -253,6 +256,7 @@ public record ServerConfig(
                                         "lease-retry-period", ElectionConfig.RETRY_PERIOD)),
                         UpgradeSettings.load(settings),
                         ControllerSettings.load(settings),
+                        !settings.flag("disable-metrics-server"),
                         SchedulerSettings.load(settings));
         settings.refuseUnknown();
         return config;

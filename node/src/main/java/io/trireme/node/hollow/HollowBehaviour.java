@@ -1,6 +1,8 @@
 package io.trireme.node.hollow;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.quantity.Quantity;
+import io.trireme.api.quantity.QuantityFormatException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,12 +37,30 @@ record HollowBehaviour(
         if (annotations == null) {
             annotations = Map.of();
         }
+        checkUsage(annotations, "cpu");
+        checkUsage(annotations, "memory");
         return new HollowBehaviour(
                 Duration.ofMillis(number(annotations, "start-delay-ms").orElse(START_DELAY_MILLIS)),
                 number(annotations, "run-ms").map(Duration::ofMillis),
                 number(annotations, "exit-code").map(Long::intValue).orElse(0),
                 !"false".equals(annotations.get(PREFIX + "ready")),
                 Duration.ofMillis(number(annotations, "stop-delay-ms").orElse(STOP_DELAY_MILLIS)));
+    }
+
+    /** The metrics server reads these annotations, and ignores invalid ones silently. */
+    private static void checkUsage(Map<String, String> annotations, String name) {
+        String text = annotations.get(PREFIX + name);
+        try {
+            if (text == null || Quantity.parse(text.strip()).signum() >= 0) {
+                return;
+            }
+        } catch (QuantityFormatException _) {
+            // Reported below, with the negative ones.
+        }
+        log.atWarn()
+                .addKeyValue("annotation", PREFIX + name)
+                .addKeyValue("value", text)
+                .log("annotation is not a quantity of 0 or more, ignored");
     }
 
     private static Optional<Long> number(Map<String, String> annotations, String name) {

@@ -36,6 +36,10 @@ final class Kubelets {
         var node =
                 live.read(NODES, "", nodeName)
                         .orElseThrow(() -> Failures.notFound(asked, nodeName));
+        return destination(config, node);
+    }
+
+    static Destination destination(KubeletConfig config, ObjectNode node) {
         int port =
                 node.path("status")
                         .path("daemonEndpoints")
@@ -47,7 +51,7 @@ final class Kubelets {
         }
         String name = NodeAgentNames.kubeletName(node.path("metadata").path("name").asString(""));
         return Destination.https(
-                address(node),
+                address(config, node),
                 port > 0 ? port : config.port(),
                 config.tls().withAlternativeName(name));
     }
@@ -72,7 +76,7 @@ final class Kubelets {
         return Destination.https(kubelet.host(), kubelet.port(), config.unverifiedTls());
     }
 
-    private String address(ObjectNode node) {
+    private static String address(KubeletConfig config, ObjectNode node) {
         var addresses = node.path("status").path("addresses");
         for (String type : config.addressTypes()) {
             for (var address : addresses) {
