@@ -30,6 +30,28 @@ need_package() {
   echo "trireme: installed $1" >&2
 }
 
+# need_without_service PROGRAM "what for" PACKAGE...: for a package that would start a service. Its program
+# is copied to /usr/local/bin, and the package is not installed.
+need_without_service() {
+  local program=$1 purpose=$2 package download
+  shift 2
+  if command -v "$program" >/dev/null; then return 0; fi
+  echo "trireme: $program is missing ($purpose); trying to take it from its package" >&2
+  if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
+    if [ -z "$apt_updated" ]; then apt-get update -qq && apt_updated=1; fi
+    download=$(mktemp -d)
+    # apt downloads as a user of its own.
+    chown _apt "$download" || true
+    for package in "$@"; do
+      if (cd "$download" && apt-get download -qq "$package" && dpkg-deb --extract "$package"_*.deb . &&
+        install -m 755 "usr/bin/$program" /usr/local/bin/); then break; fi
+    done
+    rm -rf "$download"
+  fi
+  command -v "$program" >/dev/null ||
+    fail "$program is missing ($purpose) and could not be installed; install one of: $*"
+}
+
 # What real nodes need. `up` checks again, and names what is still missing.
 need_node_programs() {
   PATH=$PATH:/usr/sbin:/sbin

@@ -44,7 +44,7 @@ lay_out() {
   cp -a "$linked" "$tree/runtime"
   install -m 644 "$root/LICENSE" "$root/README.md" "$tree/"
   install -m 644 "$root"/deploy/three-nodes/*.{service,timer} "$tree/share/systemd/"
-  install -m 644 "$root"/deploy/{three-nodes,examples}/*.yaml "$tree/share/examples/"
+  install -m 644 "$root"/deploy/{three-nodes,examples}/*.yaml "$root"/deploy/three-nodes/*.json "$tree/share/examples/"
 }
 
 add_manual() {

@@ -83,3 +83,9 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $value | humanizePercentage }} of API requests fail with a 5xx status. Check ./trireme status and the servers' logs."
+      - alert: TriremeResourceMetricsMissing
+        expr: rate(metrics_server_kubelet_request_total{success="false"}[5m]) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} cannot scrape a kubelet, so autoscalers lack the usage of its pods. Its log names the node: look for \"cannot scrape\"."

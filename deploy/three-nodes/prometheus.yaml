@@ -1,33 +1,36 @@
-# An example for Prometheus: reads /metrics of each server. Copy this file and prometheus-alerts.yaml to
-# /etc/prometheus, with the cluster's ca.crt and a token of a user who may read metrics and nothing else:
+# Prometheus finds and scrapes the servers, the agents and the containers. It needs HTTP service discovery
+# (Prometheus 2.28), but no Kubernetes discovery, which Debian's build lacks.
 #
-#   kubectl create serviceaccount prometheus -n kube-system
-#   kubectl create clusterrolebinding prometheus --clusterrole=system:monitoring \
-#     --serviceaccount=kube-system:prometheus
-#   kubectl apply -f - <<'END'
-#   apiVersion: v1
-#   kind: Secret
-#   type: kubernetes.io/service-account-token
-#   metadata:
-#     name: prometheus
-#     namespace: kube-system
-#     annotations: {kubernetes.io/service-account.name: prometheus}
-#   END
-#   kubectl wait secret/prometheus -n kube-system --for=jsonpath='{.data.token}'
-#   kubectl get secret prometheus -n kube-system -o jsonpath='{.data.token}' | base64 -d > token
+# 1. Replace 192.0.2.10:6443 with the address of your balancer or virtual IP, or of one server.
+# 2. Copy this file, the two alert files and the cluster's ca.crt to /etc/prometheus.
+# 3. Create a token there that may read metrics and nothing else:
+#
+#      kubectl apply -f prometheus-rbac.yaml
+#      kubectl wait secret/prometheus -n kube-system --for=jsonpath='{.data.token}'
+#      kubectl get secret prometheus -n kube-system -o jsonpath='{.data.token}' | base64 -d > token
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
 
-rule_files: [prometheus-alerts.yaml]
+rule_files: [prometheus-alerts.yaml, prometheus-node-alerts.yaml]
 
 scrape_configs:
+  # Each server is scraped directly. Prometheus keeps its targets while discovery fails.
   - job_name: trireme
     scheme: https
-    tls_config:
-      ca_file: ca.crt
-    authorization:
-      credentials_file: token
-    static_configs:
-      # Scrape each server directly, not through the balancer: each reports only its own metrics.
-      - targets: ["192.0.2.11:6443", "192.0.2.12:6443", "192.0.2.13:6443"]
+    tls_config: {ca_file: ca.crt}
+    authorization: {credentials_file: token}
+    http_sd_configs:
+      - url: https://192.0.2.10:6443/trireme/v1/monitoring/servers
+        tls_config: {ca_file: ca.crt}
+        authorization: {credentials_file: token}
+
+  # The agent, containers and probes of each node, scraped through the address below.
+  - job_name: kubelet
+    scheme: https
+    tls_config: {ca_file: ca.crt}
+    authorization: {credentials_file: token}
+    http_sd_configs:
+      - url: https://192.0.2.10:6443/trireme/v1/monitoring/nodes
+        tls_config: {ca_file: ca.crt}
+        authorization: {credentials_file: token}

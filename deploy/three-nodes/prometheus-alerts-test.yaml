@@ -1,0 +1,238 @@
+# Unit tests of the alerts: promtool test rules prometheus-alerts-test.yaml
+# Each alert must fire for the series named bad, and not for those named good.
+rule_files: [prometheus-alerts.yaml, prometheus-node-alerts.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="trireme",instance="bad"}', values: 0x30}
+      - {series: 'up{job="trireme",instance="good"}', values: 1x30}
+    alert_rule_test:
+      - alertname: TriremeServerDown
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {job: trireme, instance: bad, severity: ticket}
+            exp_annotations: {summary: "bad cannot be scraped. Restore it: if another server fails, the cluster loses its quorum."}
+  - interval: 1m
+    input_series:
+      - {series: 'process_start_time_seconds{job="trireme",instance="bad"}', values: 1 2 3 4x27}
+      - {series: 'process_start_time_seconds{job="trireme",instance="good"}', values: 1 2x29}
+    alert_rule_test:
+      - alertname: TriremeServerRestarts
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {job: trireme, instance: bad, severity: ticket}
+            exp_annotations: {summary: "bad keeps restarting. Its log shows why it exited."}
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_server_has_leader{job="trireme",instance="bad"}', values: 0x30}
+      - {series: 'etcd_server_has_leader{job="trireme",instance="good"}', values: 0 1x29}
+    alert_rule_test:
+      - alertname: TriremeStoreWithoutLeader
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {job: trireme, instance: bad, severity: page}
+            exp_annotations: {summary: "bad has no Raft leader because it cannot reach a quorum. Check the other servers and the network."}
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_server_leader_changes_seen_total{job="trireme",instance="bad"}', values: 0+1x30}
+      - {series: 'etcd_server_leader_changes_seen_total{job="trireme",instance="good"}', values: 1 2x29}
+    alert_rule_test:
+      - alertname: TriremeLeaderChangesOften
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {job: trireme, instance: bad, severity: ticket}
+            exp_annotations: {summary: "The Raft leader changes frequently. Check disk latency, the network and CPU load."}
+  - interval: 1m
+    input_series:
+      - {series: 'leader_election_master_status{job="trireme",name="bad",instance="a"}', values: 0x30}
+      - {series: 'leader_election_master_status{job="trireme",name="bad",instance="b"}', values: 0x30}
+      - {series: 'leader_election_master_status{job="trireme",name="good",instance="a"}', values: 1x30}
+      - {series: 'leader_election_master_status{job="trireme",name="good",instance="b"}', values: 0x30}
+    alert_rule_test:
+      - alertname: TriremeNobodyLeads
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {name: bad, severity: page}
+            exp_annotations: {summary: "bad has no leader and is not running. ./trireme status shows its last leader."}
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_debugging_server_alarms{job="trireme",instance="bad",alarm_type="NOSPACE"}', values: 1x30}
+      - {series: 'etcd_debugging_server_alarms{job="trireme",instance="good",alarm_type="NOSPACE"}', values: 0x30}
+    alert_rule_test:
+      - alertname: TriremeStoreFull
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {job: trireme, instance: bad, alarm_type: NOSPACE, severity: page}
+            exp_annotations: {summary: "The store has reached its quota and rejects writes. Delete objects or raise quota-backend-bytes."}
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="trireme",instance="bad"}', values: 90x30}
+      - {series: 'etcd_server_quota_backend_bytes{job="trireme",instance="bad"}', values: 100x30}
+      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="trireme",instance="good"}', values: 80x30}
+      - {series: 'etcd_server_quota_backend_bytes{job="trireme",instance="good"}', values: 100x30}
+    alert_rule_test:
+      - alertname: TriremeStoreNearlyFull
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: trireme, instance: bad, severity: ticket}
+            exp_annotations: {summary: "Objects fill 90% of the store's quota. Delete objects or raise quota-backend-bytes."}
+  - interval: 1m
+    input_series:
+      - {series: 'trireme_store_disk_free_bytes{job="trireme",instance="bad"}', values: 10x30}
+      - {series: 'trireme_store_disk_size_bytes{job="trireme",instance="bad"}', values: 100x30}
+      - {series: 'trireme_store_disk_free_bytes{job="trireme",instance="good"}', values: 20x30}
+      - {series: 'trireme_store_disk_size_bytes{job="trireme",instance="good"}', values: 100x30}
+    alert_rule_test:
+      - alertname: TriremeDiskNearlyFull
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: trireme, instance: bad, severity: page}
+            exp_annotations: {summary: "bad has 10% free on its data-dir's disk. Free up space: the server exits when the disk is full."}
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="trireme",instance="bad",le="0.1"}', values: 0x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="trireme",instance="bad",le="1"}', values: 0x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="trireme",instance="bad",le="+Inf"}', values: 0+10x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="trireme",instance="good",le="0.1"}', values: 0+10x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="trireme",instance="good",le="1"}', values: 0+10x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="trireme",instance="good",le="+Inf"}', values: 0+10x30}
+    alert_rule_test:
+      - alertname: TriremeDiskSlow
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: bad, severity: ticket}
+            exp_annotations: {summary: "The p99 fsync latency of bad is 1s. Check its disk: every write waits for an fsync on two servers."}
+  - interval: 1m
+    input_series:
+      - {series: 'jvm_memory_heap_used_bytes{job="trireme",instance="bad"}', values: 90x30}
+      - {series: 'jvm_memory_heap_max_bytes{job="trireme",instance="bad"}', values: 100x30}
+      - {series: 'jvm_memory_heap_used_bytes{job="trireme",instance="good"}', values: 90x15 40 90x13}
+      - {series: 'jvm_memory_heap_max_bytes{job="trireme",instance="good"}', values: 100x30}
+    alert_rule_test:
+      - alertname: TriremeHeapNearlyFull
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: trireme, instance: bad, severity: page}
+            exp_annotations: {summary: "The heap of bad is nearly full. All servers hold the same objects: raise TRIREME_HEAP_MAX on all."}
+  - interval: 1m
+    input_series:
+      - {series: 'trireme_object_memory_bytes{job="trireme",instance="bad"}', values: 90x30}
+      - {series: 'trireme_object_memory_limit_bytes{job="trireme",instance="bad"}', values: 100x30}
+      - {series: 'trireme_object_memory_bytes{job="trireme",instance="good"}', values: 70x30}
+      - {series: 'trireme_object_memory_limit_bytes{job="trireme",instance="good"}', values: 100x30}
+    alert_rule_test:
+      - alertname: TriremeObjectMemoryNearlyFull
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: trireme, instance: bad, severity: ticket}
+            exp_annotations: {summary: "Objects take 90% of their memory on bad; at 100% creates get 507. Delete objects, or raise TRIREME_HEAP_MAX on all servers."}
+  - interval: 1m
+    input_series:
+      - {series: 'trireme_certificate_expiration_timestamp_seconds{job="trireme",instance="bad",file="ca.crt"}', values: 90x30}
+      - {series: 'trireme_certificate_expiration_timestamp_seconds{job="trireme",instance="good",file="ca.crt"}', values: 9000000x30}
+    alert_rule_test:
+      - alertname: TriremeCertificateEnds
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {job: trireme, instance: bad, file: ca.crt, severity: ticket}
+            exp_annotations: {summary: "ca.crt of bad expires in 30s: see Renew certificates in docs/operations.md."}
+  - interval: 1m
+    input_series:
+      - {series: 'trireme_backup_last_success_timestamp_seconds{job="trireme",instance="bad"}', values: 0x60}
+      - {series: 'trireme_backup_interval_seconds{job="trireme",instance="bad"}', values: 60x60}
+      - {series: 'trireme_backup_last_success_timestamp_seconds{job="trireme",instance="good"}', values: 0x60}
+      - {series: 'trireme_backup_interval_seconds{job="trireme",instance="good"}', values: 0x60}
+    alert_rule_test:
+      - alertname: TriremeBackupMissing
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {job: trireme, instance: bad, severity: ticket}
+            exp_annotations: {summary: "bad has no recent backup. Its log says why: look for \"backup failed\"."}
+  - interval: 1m
+    input_series:
+      - {series: 'apiserver_request_total{code="500"}', values: 0+10x30}
+      - {series: 'apiserver_request_total{code="200"}', values: 0+90x30}
+    alert_rule_test:
+      - alertname: TriremeApiErrors
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations: {summary: "10% of API requests fail with a 5xx status. Check ./trireme status and the servers' logs."}
+  - interval: 1m
+    input_series:
+      - {series: 'metrics_server_kubelet_request_total{job="trireme",instance="bad",success="false"}', values: 0+6x30}
+      - {series: 'metrics_server_kubelet_request_total{job="trireme",instance="good",success="false"}', values: 0 6x29}
+    alert_rule_test:
+      - alertname: TriremeResourceMetricsMissing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: trireme, instance: bad, success: "false", severity: ticket}
+            exp_annotations: {summary: "bad cannot scrape a kubelet, so autoscalers lack the usage of its pods. Its log names the node: look for \"cannot scrape\"."}
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="kubelet",node="bad",metrics_path="/metrics"}', values: 0x30}
+      - {series: 'up{job="kubelet",node="good",metrics_path="/metrics"}', values: 1x30}
+    alert_rule_test:
+      - alertname: TriremeAgentDown
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: kubelet, node: bad, metrics_path: /metrics, severity: ticket}
+            exp_annotations: {summary: "The agent of bad cannot be scraped. Check the machine and its service trireme-agent."}
+  - interval: 1m
+    input_series:
+      - {series: 'container_memory_working_set_bytes{job="kubelet",node="bad",id="/"}', values: 95x30}
+      - {series: 'machine_memory_bytes{job="kubelet",node="bad"}', values: 100x30}
+      - {series: 'container_memory_working_set_bytes{job="kubelet",node="good",id="/"}', values: 50x30}
+      - {series: 'machine_memory_bytes{job="kubelet",node="good"}', values: 100x30}
+    alert_rule_test:
+      - alertname: TriremeNodeMemoryNearlyFull
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {node: bad, severity: ticket}
+            exp_annotations: {summary: "bad uses 95% of its memory and may evict pods. Set memory requests, or add a node."}
+  - interval: 1m
+    input_series:
+      - {series: 'container_fs_usage_bytes{job="kubelet",node="bad",id="/"}', values: 90x30}
+      - {series: 'container_fs_limit_bytes{job="kubelet",node="bad",id="/"}', values: 100x30}
+      - {series: 'container_fs_usage_bytes{job="kubelet",node="good",id="/"}', values: 50x30}
+      - {series: 'container_fs_limit_bytes{job="kubelet",node="good",id="/"}', values: 100x30}
+    alert_rule_test:
+      - alertname: TriremeNodeDiskNearlyFull
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {job: kubelet, node: bad, id: /, severity: ticket}
+            exp_annotations: {summary: "The kubelet's disk on bad is 90% full. Free up space before pods are evicted."}
+  - interval: 1m
+    input_series:
+      - {series: 'kubeproxy_sync_proxy_rules_nftables_sync_failures_total{job="kubelet",node="bad"}', values: 0+1x30}
+      - {series: 'kubeproxy_sync_proxy_rules_nftables_sync_failures_total{job="kubelet",node="good"}', values: 0 1x29}
+    alert_rule_test:
+      - alertname: TriremeServiceProxyFails
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {job: kubelet, node: bad, severity: page}
+            exp_annotations: {summary: "bad cannot program its Services, so their traffic goes to old endpoints. The agent's log has nft's error."}
+  - interval: 1m
+    input_series:
+      - {series: 'container_memory_working_set_bytes{namespace="shop",pod="web",container="bad"}', values: 99x30}
+      - {series: 'container_spec_memory_limit_bytes{namespace="shop",pod="web",container="bad"}', values: 100x30}
+      - {series: 'container_memory_working_set_bytes{namespace="shop",pod="web",container="good"}', values: 99x30}
+      - {series: 'container_spec_memory_limit_bytes{namespace="shop",pod="web",container="good"}', values: 0x30}
+    alert_rule_test:
+      - alertname: TriremeContainerNearMemoryLimit
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {namespace: shop, pod: web, container: bad, severity: ticket}
+            exp_annotations: {summary: "bad of shop/web uses 99% of its memory limit, at which it is killed."}
+  - interval: 1m
+    input_series:
+      - {series: 'container_cpu_cfs_throttled_periods_total{namespace="shop",pod="web",container="bad"}', values: 0+450x30}
+      - {series: 'container_cpu_cfs_periods_total{namespace="shop",pod="web",container="bad"}', values: 0+600x30}
+      - {series: 'container_cpu_cfs_throttled_periods_total{namespace="shop",pod="web",container="good"}', values: 0+60x30}
+      - {series: 'container_cpu_cfs_periods_total{namespace="shop",pod="web",container="good"}', values: 0+600x30}
+    alert_rule_test:
+      - alertname: TriremeContainerThrottled
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {namespace: shop, pod: web, container: bad, severity: ticket}
+            exp_annotations: {summary: "bad of shop/web hits its CPU limit in 75% of all periods."}
