@@ -6,6 +6,7 @@ import io.trireme.chaos.cluster.ClusterState;
 import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.cluster.SharedCluster;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -17,6 +18,7 @@ import java.util.List;
 final class StatusIT {
     /** By a configuration all servers are looked for at one port, which here is the first's. */
     @Test
+    @Tag("chaos")
     void oneServersAnswerIsNotTakenForAnothers(RunningCluster cluster) throws Exception {
         cluster.awaitStatus(ClusterState::whole, Duration.ofSeconds(60));
         Path config = cluster.data("server-1").resolveSibling("server.yaml");

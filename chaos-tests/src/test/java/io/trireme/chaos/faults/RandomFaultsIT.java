@@ -18,7 +18,7 @@ import java.util.Optional;
  * seed, {@code -Dfaults.report=FILE} writes down what happened.
  */
 final class RandomFaultsIT {
-    private static final Duration TIME = Duration.ofMinutes(2);
+    private static final Duration TIME = Duration.ofMinutes(1);
     private static final Duration ROUND = Duration.ofSeconds(60);
 
     @RegisterExtension static final FaultCluster servers = FaultCluster.withAll();

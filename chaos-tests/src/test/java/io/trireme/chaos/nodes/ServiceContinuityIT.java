@@ -11,6 +11,7 @@ import io.trireme.chaos.cluster.ClusterState;
 import io.trireme.chaos.cluster.RunningCluster;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -94,6 +95,7 @@ final class ServiceContinuityIT {
     }
 
     @Test
+    @Tag("chaos")
     void killedOrHangingContainerdLosesNoRequestAndTouchesNoPod() throws Exception {
         var load = SteadyLoad.start(namespace, NODE);
         var before = nodes.containers(NODE, namespace.name());
