@@ -19,10 +19,13 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The time to start a pod, and the memory and CPU time of an idle node. Needs root. */
+/**
+ * The time to start a pod and a full node, and the memory and CPU time of an idle node. Needs root.
+ */
 public final class NodeSpeed {
     private static final int WARM_UP_PODS = 5;
     private static final int IDLE_PODS = 30;
+    private static final int FULL_NODE_PODS = 110;
     private static final Duration SETTLE = Duration.ofSeconds(45);
 
     /** One node and the processes whose cost counts. */
@@ -67,6 +70,7 @@ public final class NodeSpeed {
                                 "coredns"));
         System.out.println("Machine: " + Machine.describe() + "\n");
         List<Result> results;
+        boolean fillsFaster;
         try (var cluster =
                         RunningCluster.up(
                                 Files.createTempDirectory("trireme-node-"), 1, 2, "containerd");
@@ -82,6 +86,7 @@ public final class NodeSpeed {
                             Stream.of("kubelet", "kube-proxy", "coredns")
                                     .map(name -> given.values().get(name))
                                     .toList());
+            var pods = new TimedPods(new ApiClient(transport));
             results =
                     measure(
                             List.of(
@@ -95,14 +100,24 @@ public final class NodeSpeed {
                                             "node-2",
                                             () -> programsOf(stock),
                                             new ArrayList<>())),
-                            new TimedPods(new ApiClient(transport)),
+                            pods,
                             given);
+            double ours = pods.fill("node-1", FULL_NODE_PODS);
+            double theirs = pods.fill("node-2", FULL_NODE_PODS);
+            System.out.printf(
+                    Locale.ROOT,
+                    "%d pods at once, until all are Running: %.1f s with Trireme's agent, %.1f s with the kubelet%n",
+                    FULL_NODE_PODS,
+                    ours,
+                    theirs);
+            fillsFaster = ours <= theirs;
         }
         Result ours = results.getFirst();
         boolean met =
                 ours.start().p99() < Math.min(1000, results.getLast().start().p99())
                         && ours.residentMiB() < 150
-                        && ours.cpuPercent() < 2;
+                        && ours.cpuPercent() < 2
+                        && fillsFaster;
         System.exit(met ? 0 : 1);
     }
 
