@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.cluster.TriremeScript;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,8 +33,16 @@ final class RealNodes implements AutoCloseable {
         if (existing != null) {
             return new RealNodes(RunningCluster.existing(Path.of(existing)));
         }
+        return up(3, NAMES.size());
+    }
+
+    /** Starts a cluster that no other test shares, with more options of {@code trireme up}. */
+    static RealNodes up(int servers, int nodes, String... options)
+            throws IOException, InterruptedException {
         Path root = Files.createTempDirectory("trireme-nodes-");
-        return new RealNodes(RunningCluster.up(root, 3, NAMES.size(), "containerd"));
+        return new RealNodes(
+                RunningCluster.up(
+                        TriremeScript.require(), root, servers, nodes, "containerd", options));
     }
 
     /**

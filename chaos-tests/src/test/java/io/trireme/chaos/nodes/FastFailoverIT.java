@@ -1,0 +1,162 @@
+package io.trireme.chaos.nodes;
+
+import static io.trireme.chaos.nodes.TestNamespace.await;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.chaos.cluster.ClusterState;
+import io.trireme.chaos.cluster.RunningCluster;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** A cluster with {@code node-failover: fast} loses servers, and then a node. */
+@Tag("chaos")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class FastFailoverIT {
+    /** Longer than the grace period and the toleration together. */
+    private static final Duration OUTAGE = Duration.ofSeconds(12);
+
+    private static final Duration GOAL = Duration.ofSeconds(15);
+    private static final String CLIENT_NODE = "node-1";
+
+    private static RealNodes nodes;
+    private static RunningCluster cluster;
+    private static TestNamespace namespace;
+
+    @BeforeAll
+    static void up() throws Exception {
+        nodes = RealNodes.up(3, 3, "--set=node-failover=fast");
+        cluster = nodes.cluster();
+        namespace = TestNamespace.create(nodes);
+        namespace.createExample();
+        await().until(
+                        () ->
+                                nodes
+                                        .client()
+                                        .leases()
+                                        .inNamespace("kube-node-lease")
+                                        .list()
+                                        .getItems()
+                                        .stream()
+                                        .allMatch(
+                                                lease ->
+                                                        lease.getSpec().getLeaseDurationSeconds()
+                                                                == 8));
+    }
+
+    @AfterAll
+    static void down() throws IOException {
+        if (nodes != null) {
+            cluster.copyLogs(Path.of("target/cluster-logs/FastFailoverIT"));
+            nodes.close();
+        }
+    }
+
+    @ParameterizedTest
+    @Order(1)
+    @CsvSource({
+        "raft,silent",
+        "controller-manager,silent",
+        "raft,killed",
+        "controller-manager,killed",
+        "all,killed"
+    })
+    void lostServersEvictNothing(String which, String fault) throws Exception {
+        List<String> before = replicas();
+        ClusterState state = cluster.awaitStatus(ClusterState::whole, TestNamespace.LIMIT);
+        List<String> lost =
+                switch (which) {
+                    case "all" -> cluster.servers();
+                    case "raft" -> List.of(state.raftLeader().orElseThrow());
+                    default -> List.of(state.holder(which).orElseThrow());
+                };
+        for (String server : lost) {
+            if (fault.equals("killed")) {
+                cluster.kill(server);
+            } else {
+                cluster.pause(server);
+            }
+        }
+        // A new leader of the controllers starts to count when the old one's Lease has expired.
+        pass(
+                which.equals("controller-manager") && fault.equals("silent")
+                        ? OUTAGE.plusSeconds(8)
+                        : OUTAGE);
+        if (fault.equals("killed")) {
+            cluster.restart();
+        } else {
+            cluster.resume(lost.getFirst());
+        }
+        cluster.awaitStatus(ClusterState::whole, TestNamespace.LIMIT);
+        if (which.equals("all")) {
+            pass(OUTAGE);
+        }
+        assertEquals(before, await().ignoreExceptions().until(FastFailoverIT::replicas, _ -> true));
+        for (String replica : before) {
+            assertEquals(
+                    List.of(),
+                    namespace.events(replica).stream()
+                            .filter(event -> event.startsWith("NodeNotReady"))
+                            .toList());
+        }
+    }
+
+    @Test
+    @Order(2)
+    void deadNodesPodServesElsewhereInFifteenSeconds() throws Exception {
+        // In the background, because a request to the dead node hangs.
+        namespace.run(
+                "load",
+                CLIENT_NODE,
+                "while :; do timeout 1 wget -qO- http://web >>/out/load & sleep 0.1; done");
+        List<String> before = replicas();
+        await().until(() -> responders().containsAll(before));
+        String victim =
+                before.stream()
+                        .map(pod -> namespace.pod(pod).getSpec().getNodeName())
+                        .filter(node -> !node.equals(CLIENT_NODE))
+                        .findFirst()
+                        .orElseThrow();
+
+        long began = System.nanoTime();
+        cluster.kill(victim);
+        await().until(() -> !before.containsAll(responders()));
+        var took = Duration.ofNanos(System.nanoTime() - began);
+
+        System.out.printf(
+                "a pod of the dead node served elsewhere after %.1f s%n", took.toMillis() / 1e3);
+        assertTrue(took.compareTo(GOAL) <= 0, took::toString);
+    }
+
+    private static void pass(Duration time) {
+        await().during(time).until(() -> true);
+    }
+
+    /** An evicted pod would be terminating or gone, and its replacement would have another name. */
+    private static List<String> replicas() {
+        return namespace.client().pods().withLabel("app", "web").list().getItems().stream()
+                .filter(pod -> !pod.isMarkedForDeletion())
+                .map(pod -> pod.getMetadata().getName())
+                .toList();
+    }
+
+    private static List<String> responders() throws IOException {
+        return namespace.lines(CLIENT_NODE, "load").stream()
+                .map(line -> line.replace("hello from ", ""))
+                .toList();
+    }
+}
