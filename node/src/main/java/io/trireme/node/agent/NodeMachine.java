@@ -9,6 +9,7 @@ import io.trireme.node.cri.GrpcContainerRuntime;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.logs.LogLinks;
 import io.trireme.node.kubelet.pod.RuntimeLabels;
+import io.trireme.node.kubelet.shutdown.Logind;
 import io.trireme.node.kubelet.volume.VolumeManager;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.network.CniConfig;
@@ -82,6 +83,9 @@ public final class NodeMachine {
             }
         }
         new LogLinks(logs).removeDangling();
+        if (config.kubelet().policy().shutdown().gracePeriod().isPositive()) {
+            Files.deleteIfExists(Logind.DROP_IN);
+        }
     }
 
     private void forEachPod(PodTask task) throws IOException, InterruptedException {

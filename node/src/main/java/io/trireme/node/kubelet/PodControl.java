@@ -6,7 +6,7 @@ import io.trireme.node.kubelet.pod.Termination;
 import java.time.Duration;
 import java.util.List;
 
-/** The kubelet's pods, for the parts that end them: eviction and node shutdown. */
+/** The kubelet's pods, for the parts that end them: eviction, admission and node shutdown. */
 public interface PodControl {
     /** The admitted pods that have not terminated. */
     List<Pod> activePods();

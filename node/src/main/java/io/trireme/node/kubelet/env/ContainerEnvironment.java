@@ -51,7 +51,8 @@ public final class ContainerEnvironment {
      * @param pod its status holds the pod's and the host's addresses
      * @throws ContainerConfigException if a source is missing, unreadable or not supported
      */
-    public Map<String, String> resolve(Pod pod, Container container) throws InterruptedException {
+    public Map<String, String> resolve(Pod pod, Container container, EnvFile.Source files)
+            throws InterruptedException {
         String namespace = pod.getMetadata().getNamespace();
         var variables = new Variables();
         serviceVariables(pod).forEach(variables::put);
@@ -65,7 +66,7 @@ public final class ContainerEnvironment {
                 String text = requireNonNullElse(variable.getValue(), "");
                 Optional<String> value =
                         text.isEmpty() && variable.getValueFrom() != null
-                                ? valueFrom(pod, container, variable)
+                                ? valueFrom(pod, container, variable, files)
                                 : Optional.of(VariableExpansion.expand(text, variables.byName));
                 value.ifPresent(found -> variables.put(variable.getName(), found));
             }
@@ -119,7 +120,8 @@ public final class ContainerEnvironment {
     }
 
     /** Returns empty for an optional key that does not exist. */
-    private Optional<String> valueFrom(Pod pod, Container container, EnvVar variable)
+    private Optional<String> valueFrom(
+            Pod pod, Container container, EnvVar variable, EnvFile.Source files)
             throws InterruptedException {
         String namespace = pod.getMetadata().getNamespace();
         EnvVarSource source = variable.getValueFrom();
@@ -145,11 +147,13 @@ public final class ContainerEnvironment {
             String object = "Secret " + namespace + "/" + from.getName();
             return key(data, from.getKey(), from.getOptional(), object);
         }
+        if (source.getFileKeyRef() != null) {
+            return EnvFile.findValue(pod, source.getFileKeyRef(), files);
+        }
         throw new ContainerConfigException(
-                "environment variable %s: %s is not supported yet"
-                        .formatted(
-                                GoText.quoted(variable.getName()),
-                                source.getFileKeyRef() != null ? "fileKeyRef" : "its source"));
+                "environment variable "
+                        + GoText.quoted(variable.getName())
+                        + ": its source is not supported yet");
     }
 
     private static Optional<String> key(

@@ -1,5 +1,7 @@
 package io.trireme.node.kubelet.pod;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -11,6 +13,8 @@ import io.trireme.api.pod.PodResources;
 import io.trireme.api.pod.Tolerations;
 import io.trireme.client.json.ObjectCodec;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,12 +27,53 @@ import java.util.TreeMap;
  * @param others the pods that hold resources on the node, without the one in question
  */
 public record AdmissionPlan(Node node, Amounts allocatable, List<Pod> others) {
+    private static final List<String> QOS_CLASSES =
+            List.of("BestEffort", "Burstable", "Guaranteed");
+
     /** The reason to reject a new pod, in Kubernetes' words. */
     public Optional<Problem> findRejection(Pod pod) {
         return findWrongOs(pod)
                 .or(() -> findShortage(pod))
                 .or(() -> findFailedPredicate(pod))
                 .map(why -> new Problem(why.reason(), "Pod was rejected: " + why.message()));
+    }
+
+    /**
+     * The pods to terminate so that a critical pod fits; empty if that would not help. BestEffort
+     * pods go first, then Burstable ones, and no pod goes without need.
+     */
+    public List<Pod> victimsFor(Pod pod) {
+        var victims =
+                new ArrayList<>(
+                        others.stream().filter(other -> !PodPriority.isCritical(other)).toList());
+        if (!PodPriority.isCritical(pod)
+                || findFailedPredicate(pod).isPresent()
+                || without(victims).findRejection(pod).isPresent()) {
+            return List.of();
+        }
+        victims.sort(
+                Comparator.comparingInt(
+                                (Pod other) ->
+                                        QOS_CLASSES.indexOf(
+                                                requireNonNullElse(
+                                                        other.getStatus().getQosClass(),
+                                                        "Burstable")))
+                        .thenComparingInt(PodPriority::of)
+                        .reversed());
+        for (Pod spared : List.copyOf(victims)) {
+            victims.remove(spared);
+            if (without(victims).findShortage(pod).isPresent()) {
+                victims.add(spared);
+            }
+        }
+        return victims;
+    }
+
+    private AdmissionPlan without(List<Pod> victims) {
+        return new AdmissionPlan(
+                node,
+                allocatable,
+                others.stream().filter(other -> !victims.contains(other)).toList());
     }
 
     /** The reason why a resized pod does not fit. */
@@ -48,27 +93,41 @@ public record AdmissionPlan(Node node, Amounts allocatable, List<Pod> others) {
         for (var container : PodContainer.of(allocated)) {
             findGiven(status, container).ifPresent(container.spec()::setResources);
         }
+        if (isResizedAtPodLevel(pod, status)) {
+            allocated.getSpec().setResources(status.getResources());
+        }
         return allocated;
     }
 
     /** Whether the spec asks for other resources than the containers have. */
     public static boolean isResized(Pod pod, PodStatus status) {
-        return PodContainer.of(pod).stream()
-                .anyMatch(
-                        container ->
-                                findGiven(status, container)
-                                        .filter(
-                                                given ->
-                                                        !given.equals(
-                                                                ResourceLimits.requirements(
-                                                                        container.spec())))
-                                        .isPresent());
+        return isResizedAtPodLevel(pod, status)
+                || PodContainer.of(pod).stream()
+                        .anyMatch(
+                                container ->
+                                        findGiven(status, container)
+                                                .filter(
+                                                        given ->
+                                                                !given.equals(
+                                                                        ResourceLimits.requirements(
+                                                                                container.spec())))
+                                                .isPresent());
+    }
+
+    private static boolean isResizedAtPodLevel(Pod pod, PodStatus status) {
+        return pod.getSpec().getResources() != null
+                && status.getResources() != null
+                && !status.getResources().equals(pod.getSpec().getResources());
     }
 
     private static Optional<ResourceRequirements> findGiven(
             PodStatus status, PodContainer container) {
         return ContainerStatuses.find(status, container.name())
-                .filter(_ -> container.isLongRunning())
+                .filter(
+                        given ->
+                                container.isLongRunning()
+                                        || (given.getState() != null
+                                                && given.getState().getRunning() != null))
                 .map(ContainerStatus::getResources);
     }
 

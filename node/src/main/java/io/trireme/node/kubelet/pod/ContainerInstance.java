@@ -67,6 +67,10 @@ public record ContainerInstance(Cri.ContainerStatus status, String sandboxId, Du
         return Optional.ofNullable(status.getAnnotationsMap().get(key));
     }
 
+    int round() {
+        return annotation(RuntimeLabels.ROUND).map(Integer::parseInt).orElse(0);
+    }
+
     boolean hasOtherImageThan(Container spec) {
         return annotation(RuntimeLabels.IMAGE)
                 .filter(it -> !it.equals(spec.getImage()))

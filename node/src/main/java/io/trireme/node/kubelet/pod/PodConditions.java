@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 final class PodConditions {
     static final String RESIZE_PENDING = "PodResizePending";
     static final String RESIZE_IN_PROGRESS = "PodResizeInProgress";
+    private static final String ALL_RESTARTING = "AllContainersRestarting";
     static final Set<String> OWNED =
             Set.of(
                     "PodReadyToStartContainers",
@@ -24,6 +25,7 @@ final class PodConditions {
                     "Ready",
                     "ContainersReady",
                     "PodScheduled",
+                    ALL_RESTARTING,
                     RESIZE_PENDING,
                     RESIZE_IN_PROGRESS);
 
@@ -51,7 +53,15 @@ final class PodConditions {
         var all = new ArrayList<PodCondition>();
         resizePending.ifPresent(why -> all.add(condition(RESIZE_PENDING, true, why)));
         if (isResizing()) {
-            all.add(condition(RESIZE_IN_PROGRESS, true, NO_REASON));
+            all.add(
+                    condition(
+                            RESIZE_IN_PROGRESS,
+                            true,
+                            situation
+                                    .progress()
+                                    .resizeError()
+                                    .map(message -> new Problem("Error", message))
+                                    .orElse(NO_REASON)));
         }
         all.add(
                 condition(
@@ -66,6 +76,23 @@ final class PodConditions {
         all.add(trueUnless("Ready", notReady.or(this::findClosedGates)));
         all.add(trueUnless("ContainersReady", notReady));
         all.add(condition("PodScheduled", true, NO_REASON));
+        if (RestartRounds.applyTo(situation.containers())) {
+            int round = situation.round();
+            boolean restarting =
+                    round > 0
+                            && !situation.terminating()
+                            && situation.runtime().containers().stream()
+                                    .allMatch(instance -> instance.round() < round);
+            all.add(
+                    condition(
+                            ALL_RESTARTING,
+                            restarting,
+                            restarting
+                                    ? new Problem(
+                                            "RestartAllContainersStarted",
+                                            "container exited with restart policy rule")
+                                    : NO_REASON));
+        }
         return all;
     }
 

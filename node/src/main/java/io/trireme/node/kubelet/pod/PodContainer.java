@@ -3,6 +3,7 @@ package io.trireme.node.kubelet.pod;
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerRestartRule;
 import io.fabric8.kubernetes.api.model.Lifecycle;
 import io.fabric8.kubernetes.api.model.LifecycleHandler;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -18,6 +19,8 @@ import java.util.Optional;
  * @param target the container whose processes an ephemeral container sees
  */
 public record PodContainer(Container spec, Role role, Optional<String> target) {
+    static final String RESTART_ALL = "RestartAllContainers";
+
     public enum Role {
         INIT,
         /** An init container with {@code restartPolicy: Always}. */
@@ -83,17 +86,29 @@ public record PodContainer(Container spec, Role role, Optional<String> target) {
         if (role == Role.EPHEMERAL || (role == Role.INIT && exitCode == 0)) {
             return false;
         }
-        for (var rule : spec.getRestartPolicyRules()) {
-            var codes = rule.getExitCodes();
-            if (codes.getValues().contains(exitCode) == "In".equals(codes.getOperator())) {
-                return true;
-            }
+        if (findAction(exitCode).isPresent()) {
+            return true;
         }
         return switch (restartPolicy(podPolicy)) {
             case "Never" -> false;
             case "OnFailure" -> exitCode != 0;
             default -> true;
         };
+    }
+
+    boolean restartsAllAfter(int exitCode) {
+        return findAction(exitCode).filter(RESTART_ALL::equals).isPresent();
+    }
+
+    /** The action of the first rule that matches. */
+    private Optional<String> findAction(int exitCode) {
+        return spec.getRestartPolicyRules().stream()
+                .filter(
+                        rule ->
+                                rule.getExitCodes().getValues().contains(exitCode)
+                                        == "In".equals(rule.getExitCodes().getOperator()))
+                .map(ContainerRestartRule::getAction)
+                .findFirst();
     }
 
     String restartPolicy(String podPolicy) {

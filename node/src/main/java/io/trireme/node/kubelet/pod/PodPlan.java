@@ -28,7 +28,7 @@ public final class PodPlan {
         Optional<SandboxInstance> sandbox = situation.findSandbox();
         if (situation.terminating() || sandbox.isEmpty()) {
             plan.stopEverything();
-        } else {
+        } else if (!plan.killSuperseded()) {
             plan.stopSandboxesExcept(sandbox.get().id());
             plan.checkAliveContainers();
             plan.startContainers(sandbox.get());
@@ -66,6 +66,26 @@ public final class PodPlan {
                 }
             }
         }
+    }
+
+    /** Returns whether a restart of all containers still waits for some to exit. */
+    private boolean killSuperseded() {
+        for (var container : situation.containers()) {
+            runtime.findLatest(container.name())
+                    .filter(
+                            instance ->
+                                    instance.alive() && situation.isSuperseded(container, instance))
+                    .flatMap(
+                            instance ->
+                                    stop(
+                                            container,
+                                            instance,
+                                            "is killed to restart all containers",
+                                            true,
+                                            Duration.ZERO))
+                    .ifPresent(actions::add);
+        }
+        return !actions.isEmpty();
     }
 
     private PodAction stopWithPod(
@@ -185,7 +205,13 @@ public final class PodPlan {
     private boolean anyExistsIn(SandboxInstance sandbox, List<PodContainer> containers) {
         return containers.stream()
                 .filter(container -> container.role() != PodContainer.Role.EPHEMERAL)
-                .flatMap(container -> runtime.instances(container.name()).stream())
+                .flatMap(
+                        container ->
+                                runtime.instances(container.name()).stream()
+                                        .filter(
+                                                instance ->
+                                                        !situation.isSuperseded(
+                                                                container, instance)))
                 .anyMatch(instance -> instance.sandboxId().equals(sandbox.id()));
     }
 

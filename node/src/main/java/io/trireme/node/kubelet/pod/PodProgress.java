@@ -13,6 +13,7 @@ import java.util.Set;
  * @param mustRestart the ids of containers that were stopped in order to be restarted
  * @param stoppedSandboxes the ids of sandboxes whose network is known to be released
  * @param waiting by container name, why its last start did not succeed
+ * @param resizeError why the last resize of a container did not succeed
  * @param failure why the kubelet fails the pod: it was rejected, terminated or passed its deadline
  */
 public record PodProgress(
@@ -21,4 +22,5 @@ public record PodProgress(
         Set<String> mustRestart,
         Set<String> stoppedSandboxes,
         Map<String, Problem> waiting,
+        Optional<String> resizeError,
         Optional<Problem> failure) {}

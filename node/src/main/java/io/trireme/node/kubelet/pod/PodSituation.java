@@ -62,7 +62,18 @@ public record PodSituation(
 
     boolean restarts(PodContainer container, ContainerInstance exit) {
         return progress.mustRestart().contains(exit.id())
+                || isSuperseded(container, exit)
                 || container.restartsAfter(exit.status().getExitCode(), restartPolicy());
+    }
+
+    /** The number of times that all containers were restarted together. */
+    public int round() {
+        return RestartRounds.current(this);
+    }
+
+    /** Whether a restart of all containers has begun since the instance was created. */
+    boolean isSuperseded(PodContainer container, ContainerInstance instance) {
+        return container.role() != PodContainer.Role.EPHEMERAL && instance.round() < round();
     }
 
     /** The rest of the crash loop back-off. A new image is tried at once. */

@@ -63,6 +63,18 @@ public record PodStatusPlan(String nodeAddress, String runtimeName) {
         }
         status.setConditions(
                 new PodConditions(situation, previous, status, time).all(resizePending));
+        if (situation.pod().getSpec().getResources() != null) {
+            boolean resizing =
+                    status.getConditions().stream()
+                            .anyMatch(
+                                    condition ->
+                                            condition
+                                                    .getType()
+                                                    .equals(PodConditions.RESIZE_IN_PROGRESS));
+            status.setAllocatedResources(situation.pod().getSpec().getResources().getRequests());
+            status.setResources(
+                    resizing ? previous.getResources() : situation.pod().getSpec().getResources());
+        }
         return status;
     }
 
@@ -78,6 +90,8 @@ public record PodStatusPlan(String nodeAddress, String runtimeName) {
         }
         merged.setObservedGeneration(computed.getObservedGeneration());
         merged.setStartTime(requireNonNullElse(stored.getStartTime(), computed.getStartTime()));
+        merged.setResources(computed.getResources());
+        merged.setAllocatedResources(computed.getAllocatedResources());
         merged.setHostIP(computed.getHostIP());
         merged.setHostIPs(computed.getHostIPs());
         merged.setPodIP(computed.getPodIP());

@@ -27,6 +27,9 @@ public final class RuntimeLabels {
     /** The number of restarts in a row that led to this container; it sets the next back-off. */
     public static final String CRASHES = "trireme.io/crashes";
 
+    /** The number of times that all containers were restarted together before; absent for none. */
+    public static final String ROUND = "trireme.io/round";
+
     /** Present on sidecars, which stop last. */
     public static final String SIDECAR = "trireme.io/sidecar";
 

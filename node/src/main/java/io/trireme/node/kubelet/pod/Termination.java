@@ -1,5 +1,7 @@
 package io.trireme.node.kubelet.pod;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -11,6 +13,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The kubelet's own decision to end a pod, which then fails.
@@ -21,6 +24,7 @@ import java.util.Optional;
 public record Termination(Problem why, Duration gracePeriodMax, boolean disruption) {
     public static final String EVICTED = "Evicted";
     private static final String TERMINATED = "Terminated";
+    private static final String PREEMPTING = "Preempting";
     private static final String CONDITION = "DisruptionTarget";
 
     public static Termination overLimit(String message) {
@@ -29,6 +33,13 @@ public record Termination(Problem why, Duration gracePeriodMax, boolean disrupti
 
     public static Termination underPressure(String message, Duration gracePeriodMax) {
         return new Termination(new Problem(EVICTED, message), gracePeriodMax, true);
+    }
+
+    public static Termination forCriticalPod(Pod victim) {
+        return new Termination(
+                new Problem(PREEMPTING, "Preempted in order to admit critical pod"),
+                PodPlan.gracePeriod(victim),
+                true);
     }
 
     public static Termination forShutdown(Duration gracePeriodMax) {
@@ -41,8 +52,8 @@ public record Termination(Problem why, Duration gracePeriodMax, boolean disrupti
 
     /** The termination that an earlier run of the agent reported, but did not finish. */
     public static Optional<Termination> findUnfinished(Pod pod) {
-        String reason = pod.getStatus().getReason();
-        if (PodStates.finished(pod) || !(EVICTED.equals(reason) || TERMINATED.equals(reason))) {
+        String reason = requireNonNullElse(pod.getStatus().getReason(), "");
+        if (PodStates.finished(pod) || !Set.of(EVICTED, TERMINATED, PREEMPTING).contains(reason)) {
             return Optional.empty();
         }
         return Optional.of(

@@ -38,10 +38,6 @@ public final class UnsupportedFields {
                             .anyMatch(mount -> "Enabled".equals(mount.getRecursiveReadOnly()))) {
                 fields.add(path + ".volumeMounts.recursiveReadOnly (needs containerd 2.0)");
             }
-            if (container.spec().getRestartPolicyRules().stream()
-                    .anyMatch(rule -> !"Restart".equals(rule.getAction()))) {
-                fields.add(path + ".restartPolicyRules with an action other than Restart");
-            }
         }
         return fields;
     }

@@ -9,6 +9,7 @@ import io.trireme.api.codec.Decoded;
 import io.trireme.api.codec.ObjectDecoder;
 import io.trireme.api.kinds.KindRules;
 import io.trireme.api.kinds.pod.PodRules;
+import io.trireme.api.names.Names;
 import io.trireme.api.schema.SchemaCatalog;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.status.FieldError;
@@ -19,6 +20,7 @@ import io.trireme.node.kubelet.pod.PodOrigin;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -84,7 +86,13 @@ record StaticPodManifest(Pod pod, List<String> warnings) {
         KindRules rules = PodRules.rules();
         rules.applyDefaults(object);
         rules.prepareForCreate(object);
-        List<FieldError> errors = rules.validateCreate(object);
+        var errors = new ArrayList<>(rules.validateCreate(object));
+        Names.dns1123Label(metadata.path("namespace").asString())
+                .forEach(
+                        fault ->
+                                errors.add(
+                                        FieldError.invalid(
+                                                "metadata.namespace", namespace, fault)));
         if (!errors.isEmpty()) {
             throw new IllegalArgumentException(
                     errors.stream()

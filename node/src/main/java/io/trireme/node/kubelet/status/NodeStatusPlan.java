@@ -37,6 +37,14 @@ record NodeStatusPlan(
     private static final int IMAGES_MAX = 50;
     private static final int IMAGE_NAMES_MAX = 5;
 
+    /** Sorted, as the API requires. */
+    private static final List<String> DECLARED_FEATURES =
+            List.of(
+                    "ExtendWebSocketsToKubelet",
+                    "InPlacePodLevelResourcesVerticalScaling",
+                    "InPlacePodVerticalScalingInitContainers",
+                    "RestartAllContainersOnContainerExits");
+
     Map<String, String> labels() {
         var labels = new TreeMap<>(config.nodeLabels());
         labels.put("kubernetes.io/hostname", name);
@@ -75,7 +83,7 @@ record NodeStatusPlan(
         status.setAddresses(
                 List.of(new NodeAddress(address, "InternalIP"), new NodeAddress(name, "Hostname")));
         status.setDaemonEndpoints(new NodeDaemonEndpoints(new DaemonEndpoint(config.port())));
-        status.setDeclaredFeatures(List.of("ExtendWebSocketsToKubelet"));
+        status.setDeclaredFeatures(DECLARED_FEATURES);
         status.setNodeInfo(ObjectCodec.copy(machine.info()));
         status.getNodeInfo()
                 .setContainerRuntimeVersion(

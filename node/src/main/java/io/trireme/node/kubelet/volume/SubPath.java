@@ -1,6 +1,8 @@
 package io.trireme.node.kubelet.volume;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -21,15 +23,32 @@ final class SubPath implements AutoCloseable {
     /** The open files from the volume down to the present position; the last is on top. */
     private final Deque<Descriptor> opened = new ArrayDeque<>();
 
-    private SubPath(Descriptor volume) {
+    private final boolean createsDirectories;
+
+    private SubPath(Descriptor volume, boolean createsDirectories) {
         this.volume = volume;
+        this.createsDirectories = createsDirectories;
+    }
+
+    /** Reads the beginning of a regular file in a volume. */
+    static byte[] read(String volumePath, String path, int bytesMax) throws IOException {
+        try (var volume = Descriptor.openTrusted(FileName.of(volumePath));
+                var walk = new SubPath(volume, false)) {
+            Descriptor file = walk.resolve(FileName.of(path));
+            if (file.status().type() != FileStatus.Type.REGULAR) {
+                throw new IOException("it is not a regular file");
+            }
+            try (var input = Files.newInputStream(Path.of(file.procPath().toString()))) {
+                return input.readNBytes(bytesMax);
+            }
+        }
     }
 
     /** Mounts the subPath on an entry of {@code parent}. Missing directories are created. */
     static void bind(String volumePath, String subPath, Descriptor parent, FileName name)
             throws IOException {
         try (var volume = Descriptor.openTrusted(FileName.of(volumePath));
-                var walk = new SubPath(volume)) {
+                var walk = new SubPath(volume, true)) {
             Descriptor source = walk.resolve(FileName.of(subPath));
             FileStatus status = source.status();
             if (parent.findStatus(name).filter(status::isSameFile).isPresent()) {
@@ -77,7 +96,7 @@ final class SubPath implements AutoCloseable {
             throw new IOException("the path has more than " + DEPTH_MAX + " levels");
         }
         Descriptor directory = position();
-        if (directory.findStatus(name).isEmpty()) {
+        if (createsDirectories && directory.findStatus(name).isEmpty()) {
             directory.ensureDirectory(name, volume.status().mode()).close();
         }
         opened.push(directory.openPath(name));

@@ -178,6 +178,17 @@ public final class VolumeManager implements AutoCloseable {
         }
     }
 
+    /**
+     * Reads the beginning of a file that the pod's containers wrote. The path cannot leave the
+     * volume.
+     */
+    public byte[] readEmptyDirFile(Pod pod, String volume, String path, int bytesMax)
+            throws IOException {
+        var directory = new PodDirectory(podsDirectory, pod.getMetadata().getUid());
+        return SubPath.read(
+                directory.path(PodDirectory.volumes(VolumeKind.EMPTY_DIR), volume), path, bytesMax);
+    }
+
     /** Returns the UIDs of the pods that have a directory. */
     public Set<String> podsOnDisk() {
         try (var entries = Files.list(podsDirectory)) {

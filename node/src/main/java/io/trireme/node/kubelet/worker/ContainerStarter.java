@@ -18,6 +18,7 @@ import io.trireme.node.kubelet.pod.PodAction;
 import io.trireme.node.kubelet.pod.PodContainer;
 import io.trireme.node.kubelet.pod.PodSituation;
 import io.trireme.node.kubelet.pod.Problem;
+import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.kubelet.pod.SandboxInstance;
 import io.trireme.node.task.RetryGate;
 import io.trireme.node.task.Tasks;
@@ -106,6 +107,13 @@ final class ContainerStarter {
                             .toBuilder()
                             .addAllDevices(parts.volumes().devices(pod, container.spec()))
                             .build();
+            if (situation.round() > 0) {
+                config =
+                        config.toBuilder()
+                                .putAnnotations(
+                                        RuntimeLabels.ROUND, String.valueOf(situation.round()))
+                                .build();
+            }
             String id = parts.runtime().createContainer(sandbox.id(), config, sandboxConfig);
             parts.events(container).normal(pod, "Created", "Container created");
             return resume(situation, container, id);
@@ -150,7 +158,8 @@ final class ContainerStarter {
         PodContainer container = start.container();
         Container spec = container.spec();
         Pod pod = parts.statusWriter().withLatestStatus(situation.pod());
-        Map<String, String> environment = parts.environment().resolve(pod, spec);
+        Map<String, String> environment =
+                parts.environment().resolve(pod, spec, parts.volumes()::readEmptyDirFile);
         var mounts = new ArrayList<>(parts.volumes().mounts(pod, spec, environment));
         for (var mount : spec.getVolumeMounts()) {
             Optional.ofNullable(present.get(volumePath(mount.getName())))

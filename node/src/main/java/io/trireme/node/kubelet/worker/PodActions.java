@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -39,6 +40,7 @@ final class PodActions {
     private final Set<String> stoppedSandboxes = new HashSet<>();
     private final Set<String> reportedBackoffs = new HashSet<>();
     private final Set<String> linkedLogs = new HashSet<>();
+    private Optional<String> resizeError = Optional.empty();
 
     PodActions(WorkerParts parts, PodObserver observer, Tasks tasks, Wakeup worker) {
         this.parts = parts;
@@ -58,6 +60,7 @@ final class PodActions {
                 stopper.mustRestart(),
                 Set.copyOf(stoppedSandboxes),
                 starter.waiting(),
+                resizeError,
                 failure);
     }
 
@@ -66,6 +69,7 @@ final class PodActions {
         setup.retryNow();
         starter.retryNow();
         resizeGate.reset();
+        resizeError = Optional.empty();
     }
 
     void execute(PodSituation situation, List<PodAction> plan)
@@ -135,19 +139,47 @@ final class PodActions {
         if (!resizeGate.isOpen()) {
             return;
         }
+        var resources = parts.containerConfigs().resources(pod, action.container().spec());
+        OptionalLong used = findMemoryUsage(action.id());
+        long limit = resources.getMemoryLimitInBytes();
+        if (limit > 0 && used.orElse(0) > limit) {
+            // With cgroup v2 the kernel would accept the limit and kill the container.
+            failResize(
+                    pod,
+                    action,
+                    "attempting to set container \"%s\" memory limit (%d) below current usage (%d)"
+                            .formatted(action.container().name(), limit, used.getAsLong()));
+            return;
+        }
         // The kernel rejects a container's limit above its pod's, so the pod's is set afterwards.
         parts.cgroups().apply(pod, ResourceLimits.ofPod(pod).withoutLimits());
         try {
-            parts.runtime()
-                    .updateResources(
-                            action.id(),
-                            parts.containerConfigs().resources(pod, action.container().spec()));
+            parts.runtime().updateResources(action.id(), resources);
+            resizeError = Optional.empty();
             observer.invalidate(action.id());
             worker.signalAfter(Duration.ofMillis(100));
         } catch (CriException e) {
-            parts.events(action.container()).warning(pod, "ResizeError", e.description());
-            resizeGate.failed();
+            failResize(pod, action, e.description());
         }
+    }
+
+    /** Empty if the runtime cannot tell, which must not prevent a resize. */
+    private OptionalLong findMemoryUsage(String id) throws InterruptedException {
+        try {
+            return parts.runtime().containerStats().stream()
+                    .filter(stats -> stats.getAttributes().getId().equals(id))
+                    .mapToLong(stats -> stats.getMemory().getWorkingSetBytes().getValue())
+                    .findFirst();
+        } catch (CriException _) {
+            return OptionalLong.empty();
+        }
+    }
+
+    private void failResize(Pod pod, PodAction.Resize action, String message) {
+        parts.events(action.container()).warning(pod, "ResizeError", message);
+        resizeError = Optional.of(message);
+        resizeGate.failed();
+        worker.signal();
     }
 
     private void forgetRemoved(RuntimePod runtime) {

@@ -8,9 +8,11 @@ import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.node.NodeContext;
+import io.trireme.node.kubelet.PodControl;
 import io.trireme.node.kubelet.pod.AdmissionPlan;
 import io.trireme.node.kubelet.pod.PodOrigin;
 import io.trireme.node.kubelet.pod.Problem;
+import io.trireme.node.kubelet.pod.Termination;
 
 import java.time.Duration;
 import java.util.HashSet;
@@ -21,10 +23,13 @@ import java.util.function.Supplier;
 
 /** The admission of pods to the node, one at a time. Any worker may call it. */
 final class PodAdmission {
+    private static final Duration PREEMPTION_WAIT = Duration.ofMinutes(1);
+
     private final NodeContext context;
     private final NodeView node;
     private final Informer<Pod> pods;
     private final Supplier<List<Pod>> running;
+    private final Supplier<PodControl> control;
 
     /** The uids of admitted pods, whose status may not show it yet. Guarded by this. */
     private final Set<String> admitted = new HashSet<>();
@@ -33,11 +38,16 @@ final class PodAdmission {
      * @param running the API's pods and the static ones, without mirror pods
      */
     PodAdmission(
-            NodeContext context, NodeView node, Informer<Pod> pods, Supplier<List<Pod>> running) {
+            NodeContext context,
+            NodeView node,
+            Informer<Pod> pods,
+            Supplier<List<Pod>> running,
+            Supplier<PodControl> control) {
         this.context = context;
         this.node = node;
         this.pods = pods;
         this.running = running;
+        this.control = control;
     }
 
     /** Reserves the pod's resources, or returns why it is rejected. */
@@ -55,7 +65,7 @@ final class PodAdmission {
             return rejection;
         }
         if (PodOrigin.isStatic(pod)) {
-            return tryAdmit(pod, node.reporter().node());
+            return admitOrPreempt(pod, node.reporter().node());
         }
         // The pods that ran before a restart come first.
         while (!pods.hasSynced()) {
@@ -66,7 +76,7 @@ final class PodAdmission {
             return Optional.empty();
         }
         // A rejection is final, and the scheduler may have seen a newer Node than the cache has.
-        return tryAdmit(pod, context.client().resource(Node.class).require(key()));
+        return admitOrPreempt(pod, context.client().resource(Node.class).require(key()));
     }
 
     /** The reason why a pod cannot have the other resources that its spec now asks for. */
@@ -83,6 +93,28 @@ final class PodAdmission {
 
     private synchronized void reserve(Pod pod) {
         admitted.add(pod.getMetadata().getUid());
+    }
+
+    private Optional<Problem> admitOrPreempt(Pod pod, Node current) throws InterruptedException {
+        List<Pod> victims;
+        synchronized (this) {
+            Optional<Problem> rejection = tryAdmit(pod, current);
+            victims = rejection.isEmpty() ? List.of() : plan(pod, current).victimsFor(pod);
+            if (victims.isEmpty()) {
+                return rejection;
+            }
+            reserve(pod);
+        }
+        for (Pod victim : victims) {
+            var termination = Termination.forCriticalPod(victim);
+            if (control.get().terminate(victim, termination)) {
+                context.events()
+                        .warning(victim, termination.why().reason(), termination.why().message());
+            }
+        }
+        // A victim that hangs must not keep a critical pod from starting.
+        var _ = control.get().awaitTerminated(victims, PREEMPTION_WAIT);
+        return Optional.empty();
     }
 
     private synchronized Optional<Problem> tryAdmit(Pod pod, Node current) {

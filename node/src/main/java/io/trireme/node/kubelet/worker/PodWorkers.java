@@ -75,7 +75,7 @@ public final class PodWorkers implements AutoCloseable {
                         context,
                         runtime,
                         monitor,
-                        new PodAdmission(context, node, pods, this::allPods),
+                        new PodAdmission(context, node, pods, this::allPods, this::control),
                         references,
                         new VolumeManager(root.resolve("pods"), context, references, allocatable),
                         new ContainerEnvironment(context, references, allocatable),

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The requests of eviction and node shutdown to the pods' workers. */
+/** The requests of eviction, admission and node shutdown to the pods' workers. */
 final class WorkerControl implements PodControl {
     private static final Duration POLL = Duration.ofMillis(50);
     private static final Duration REMOVAL_WAIT = Duration.ofSeconds(10);

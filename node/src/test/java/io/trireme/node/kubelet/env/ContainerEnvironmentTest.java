@@ -39,7 +39,8 @@ final class ContainerEnvironmentTest {
         var environment =
                 new ContainerEnvironment(node.context, node.objects, FakeNode.ALLOCATABLE);
         await().until(() -> node.context.informers().unsynced().isEmpty());
-        return environment.resolve(pod, pod.getSpec().getContainers().getFirst());
+        return environment.resolve(
+                pod, pod.getSpec().getContainers().getFirst(), (_, _, _, _) -> new byte[0]);
     }
 
     @Test
@@ -160,7 +161,7 @@ final class ContainerEnvironmentTest {
         `secretKeyRef`:{`name`:`x`,`key`:`k`} | secret "x" not found
         `configMapKeyRef`:{`name`:`c`,`key`:`x`} | couldn't find key x in ConfigMap ns/c
         `secretKeyRef`:{`name`:`s`,`key`:`x`} | couldn't find key x in Secret ns/s
-        `fileKeyRef`:{`key`:`k`} | environment variable "V": fileKeyRef is not supported yet
+        `fileKeyRef`:{`key`:`k`,`path`:`p`} | environment variable key "k" not found in file "p"
         `resourceFieldRef`:{`resource`:`limits.gpu`} | unsupported container resource : limits.gpu
         """)
     void failuresHaveTheKubeletsText(String source, String message) {

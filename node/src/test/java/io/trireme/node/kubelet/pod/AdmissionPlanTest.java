@@ -1,10 +1,12 @@
 package io.trireme.node.kubelet.pod;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.trireme.api.pod.Amounts;
 import io.trireme.node.cri.v1.Cri;
@@ -13,11 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 class AdmissionPlanTest {
     private static final Node NODE =
@@ -91,6 +95,54 @@ class AdmissionPlanTest {
         assertEquals(
                 admitted ? Optional.empty() : Optional.of("SysctlForbidden"),
                 sysctls.findRejection(pod).map(Problem::reason));
+    }
+
+    @Test
+    void podKeepsItsPodLevelResourcesWhileAResizeWaits() {
+        var scene =
+                new Scene("{'resources':{'requests':{'cpu':'100m'}},'containers':[{'name':'a'}]}");
+        PodStatus status = scene.sandbox(true).running("a").status();
+        assertFalse(AdmissionPlan.isResized(scene.pod, status));
+        Pod resized =
+                Scene.pod("{'resources':{'requests':{'cpu':'1'}},'containers':[{'name':'a'}]}");
+        assertEquals("Deferred", plan.findResizeObstacle(resized).orElseThrow().reason());
+        assertEquals(
+                scene.pod.getSpec().getResources(),
+                AdmissionPlan.asAllocated(resized, status).getSpec().getResources());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "500m,2000000000,burstable",
+        "1,2000000000,guaranteed",
+        "1500m,2000000000,guaranteed burstable",
+        "1501m,2000000000,''",
+        "500m,0,''"
+    })
+    void criticalPodPreemptsTheFewestAndLeastProtectedPods(
+            String cpu, int priority, String victims) {
+        var others = new ArrayList<Pod>();
+        for (String row :
+                List.of(
+                        "idle BestEffort 0",
+                        "guaranteed Guaranteed 1",
+                        "burstable Burstable 500m",
+                        "critical Burstable 500m")) {
+            String[] words = row.split(" ", -1);
+            Pod other = requesting(words[2]);
+            other.getMetadata().setName(words[0]);
+            other.getStatus().setQosClass(words[1]);
+            others.add(other);
+        }
+        others.getLast().getSpec().setPriorityClassName("system-cluster-critical");
+        Pod pod = requesting(cpu);
+        pod.getSpec().setPriority(priority);
+        assertEquals(
+                victims,
+                new AdmissionPlan(NODE, ALLOCATABLE, others)
+                        .victimsFor(pod).stream()
+                                .map(victim -> victim.getMetadata().getName())
+                                .collect(Collectors.joining(" ")));
     }
 
     @Test

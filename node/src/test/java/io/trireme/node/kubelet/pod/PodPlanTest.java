@@ -238,6 +238,48 @@ class PodPlanTest {
         assertEquals("start b1", scene.plan());
     }
 
+    private static final String RESTART_ALL =
+            "'restartPolicyRules':[{'action':'RestartAllContainers','exitCodes':{'operator':'NotIn','values':[0]}}]";
+
+    @Test
+    void restartOfAllContainersKillsTheOthersAndBeginsWithInit() {
+        var scene =
+                new Scene(
+                        "{'restartPolicy':'Never','initContainers':[{'name':'init'}],'containers':[{'name':'a',"
+                                + RESTART_ALL
+                                + "},{'name':'b'}]}");
+        assertEquals(
+                "restart b0 in 0s",
+                scene.sandbox(true).exited("init", 0).exited("a", 88).running("b").plan());
+        assertEquals("True", scene.status().getConditions().getLast().getStatus());
+        scene.instances.removeLast();
+        assertEquals("start init1", scene.exited("b", 137).plan());
+        assertEquals(
+                "start a1, start b1",
+                scene.add(
+                                "init",
+                                Duration.ZERO,
+                                status -> status.putAnnotations(RuntimeLabels.ROUND, "1"))
+                        .plan());
+        assertEquals("False", scene.status().getConditions().getLast().getStatus());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,stop s0", "3,start proxy1"})
+    void sidecarRestartsAllContainersOnlyIfItExitedBeforeThem(long appFinishedAt, String plan) {
+        var scene =
+                new Scene(
+                        "{'restartPolicy':'Never','initContainers':[{'name':'proxy','restartPolicy':'Always',"
+                                + RESTART_ALL
+                                + "}],'containers':[{'name':'a'}]}");
+        scene.sandbox(true)
+                .add("proxy", Duration.ZERO, status -> status.setExitCode(143).setFinishedAt(2));
+        assertEquals(
+                plan,
+                scene.add("a", Duration.ZERO, status -> status.setFinishedAt(appFinishedAt))
+                        .plan());
+    }
+
     @Test
     void onlyTheLastTwoInstancesAreKept() {
         assertEquals(

@@ -97,7 +97,14 @@ public final class Scene {
         return new PodSituation(
                 pod,
                 new RuntimePod(sandboxes, instances).withLostContainers(pod.getStatus()),
-                new PodProgress(probes, inPostStart, mustRestart, stopped, waiting, failure));
+                new PodProgress(
+                        probes,
+                        inPostStart,
+                        mustRestart,
+                        stopped,
+                        waiting,
+                        Optional.empty(),
+                        failure));
     }
 
     PodStatus status() {

@@ -71,6 +71,7 @@ final class ManifestDirectoryTest {
             kind: Pod   | kind: Service                                      | Service
             {name: web} | {}                                                 | metadata.name is required
             {name: web} | {name: Web}                                        | metadata.name: Invalid value
+            {name: web} | {name: web, namespace: a/b}                        | metadata.namespace: Invalid value
             {name: web} | {name: [                                           | yaml
             name: a,    | name: a, ports: [{containerPort: 70000}],          | spec.containers[0].ports[0].containerPort
             name: a,    | name: a, envFrom: [{secretRef: {name: s}}],        | the spec has secretRef

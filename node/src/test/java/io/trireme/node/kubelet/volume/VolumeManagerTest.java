@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.EmptyDirVolumeSource;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -68,6 +70,24 @@ final class VolumeManagerTest {
                     .sorted()
                     .toList();
         }
+    }
+
+    @Test
+    void fileOfAnEmptyDirIsReadOnlyInsideTheVolume() throws Exception {
+        Pod pod = FakeNode.pod("u", "`volumes`:[{`name`:`v`,`emptyDir`:{}}]");
+        var _ = volumes.setUp(pod);
+        Path volume = root.resolve("pods/u/volumes/kubernetes.io~empty-dir/v");
+        Files.createSymbolicLink(
+                volume.resolve("inside"),
+                Files.writeString(volume.resolve("env"), "abc").getFileName());
+        Files.createSymbolicLink(
+                volume.resolve("outside"), Files.writeString(root.resolve("other"), "x"));
+
+        assertEquals("ab", new String(volumes.readEmptyDirFile(pod, "v", "inside", 2), UTF_8));
+        for (String path : List.of("outside", "missing/env", ".")) {
+            assertThrows(IOException.class, () -> volumes.readEmptyDirFile(pod, "v", path, 2));
+        }
+        assertEquals(List.of("env", "inside", "outside"), names(volume));
     }
 
     @Test

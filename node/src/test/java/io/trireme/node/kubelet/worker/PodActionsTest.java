@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
@@ -112,6 +113,16 @@ final class PodActionsTest {
         return switch (call) {
             case "findImage" -> Optional.of(Cri.Image.getDefaultInstance());
             case "createContainer" -> "id";
+            case "containerStats" ->
+                    List.of(
+                            Cri.ContainerStats.newBuilder()
+                                    .setAttributes(Cri.ContainerAttributes.newBuilder().setId("id"))
+                                    .setMemory(
+                                            Cri.MemoryUsage.newBuilder()
+                                                    .setWorkingSetBytes(
+                                                            Cri.UInt64Value.newBuilder()
+                                                                    .setValue(2000)))
+                                    .build());
             case "startContainer" -> settingsAtStart.add(setting());
             default -> throw new CriException(CriException.Kind.OTHER, "Unknown", call + " failed");
         };
@@ -170,6 +181,20 @@ final class PodActionsTest {
         var problem = actions.progress(Map.of(), Optional.empty()).waiting().get("app");
         assertEquals("CreateContainerConfigError", problem.reason());
         assertEquals("Warning Failed: Error: " + problem.message(), node.events.getLast());
+    }
+
+    @Test
+    void memoryLimitIsNotLoweredBelowTheUsage() throws Exception {
+        pod.getSpec()
+                .getContainers()
+                .getFirst()
+                .setResources(
+                        FakeNode.parse(ResourceRequirements.class, "{`limits`:{`memory`:`1000`}}"));
+        execute(List.of(), new PodAction.Resize(PodContainer.of(pod).getFirst(), "id"));
+        assertEquals(
+                Optional.of(
+                        "attempting to set container \"app\" memory limit (1000) below current usage (2000)"),
+                actions.progress(Map.of(), Optional.empty()).resizeError());
     }
 
     @Test

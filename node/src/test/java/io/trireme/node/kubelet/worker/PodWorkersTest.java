@@ -159,7 +159,7 @@ final class PodWorkersTest {
         node.server.add(
                 FakeNode.parse(
                         Pod.class,
-                        "{`metadata`:{`namespace`:`ns`,`name`:`%s`},`spec`:{`nodeName`:`n1`,`containers`:[{`name`:`a`,`image`:`app:1`}]},`status`:{`phase`:`Pending`,`qosClass`:`%s`}}"
+                        "{`metadata`:{`namespace`:`ns`,`name`:`%s`},`spec`:{`nodeName`:`n1`,`containers`:[{`name`:`a`,`image`:`app:1`,`resources`:{`requests`:{`cpu`:`1`}}}]},`status`:{`phase`:`Pending`,`qosClass`:`%s`}}"
                                 .formatted(name, qosClass)));
     }
 
@@ -328,6 +328,19 @@ final class PodWorkersTest {
                         .getReason());
         assertEquals(
                 List.of("start web-n1/a", "stop web-n1/a 10s", "start web-n1/a"), runtime.calls);
+    }
+
+    @Test
+    void staticPodPreemptsAPodOfAFullNode() throws IOException {
+        start();
+        create("web", "Burstable");
+        awaitPod("web", PodStates::ready);
+        Files.writeString(
+                root.resolve("manifests/big"),
+                "metadata: {name: big}\nspec: {containers: [{name: a, image: 'app:1', resources: {requests: {cpu: 1}}}]}");
+        awaitPod("big-n1", PodStates::ready);
+        assertEquals("Preempting", awaitPod("web", PodStates::finished).getStatus().getReason());
+        assertEquals(List.of("start web/a", "stop web/a 30s", "start big-n1/a"), runtime.calls);
     }
 
     @Test
