@@ -28,6 +28,7 @@ class ArchitectureTest {
                             "tools.jackson..",
                             "io.fabric8.kubernetes.api.model",
                             "org.yaml.snakeyaml..",
+                            "org.bouncycastle.asn1..",
                             "dev.cel..",
                             "com.google.common..",
                             "com.google.re2j..");
@@ -85,6 +86,17 @@ class ArchitectureTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("org.yaml.snakeyaml..");
+
+    /** Agents have no Bouncy Castle on their class path. */
+    @ArchTest
+    static final ArchRule onlyCertificateRequestsNeedBouncyCastle =
+            noClasses()
+                    .that()
+                    .haveNameNotMatching(
+                            ".*\\.pem\\.(CertificateRequest|RequestedNames|StrictAsn1)(\\$.*)?")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("org.bouncycastle..");
 
     @ArchTest
     static final ArchRule celIsInOnePlace =

@@ -5,10 +5,10 @@ import java.util.Optional;
 
 /** A kind of subject alternative name (RFC 5280 §4.2.1.6); the others mean nothing to Go. */
 public enum AlternativeName {
-    EMAIL(0x81),
-    DNS(0x82),
-    URI(0x86),
-    IP(0x87);
+    EMAIL(1),
+    DNS(2),
+    URI(6),
+    IP(7);
 
     private final int tag;
 

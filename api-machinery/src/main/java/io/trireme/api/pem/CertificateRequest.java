@@ -1,10 +1,20 @@
 package io.trireme.api.pem;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.Names;
+
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1IA5String;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.pkcs.CertificationRequest;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 
 import java.io.IOException;
 import java.math.BigInteger;
@@ -17,10 +27,8 @@ import java.security.Signature;
 import java.security.spec.PSSParameterSpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,84 +37,60 @@ import java.util.Set;
 /** A request for a certificate (PKCS #10, RFC 2986). Faults are said in the words of Go's x509. */
 public final class CertificateRequest {
     private static final String TYPE = "CERTIFICATE REQUEST";
+    private static final ASN1ObjectIdentifier ED25519 = new ASN1ObjectIdentifier("1.3.101.112");
 
-    /** Object ids of a subject's attributes, 2.5.4.3 and 2.5.4.10. */
-    private static final String COMMON_NAME = "550403";
-
-    private static final String ORGANIZATION = "55040a";
-
-    /** 1.2.840.113549.1.9.14 (RFC 2985), the attribute with the extensions that are asked for. */
-    private static final String EXTENSIONS = "2a864886f70d01090e";
-
-    /** 2.5.29.17. */
-    private static final String ALTERNATIVE_NAMES = "551d11";
-
-    private static final int BMP_STRING = 0x1e;
-
-    private static final Map<String, String> KEY_ALGORITHMS =
+    private static final Map<ASN1ObjectIdentifier, String> KEY_ALGORITHMS =
             Map.of(
-                    "2a864886f70d010101", "RSA",
-                    "2a8648ce3d0201", "EC",
-                    "2b6570", "Ed25519");
-
-    private static final String PSS = "2a864886f70d01010a";
+                    PKCSObjectIdentifiers.rsaEncryption,
+                    "RSA",
+                    X9ObjectIdentifiers.id_ecPublicKey,
+                    "EC",
+                    ED25519,
+                    "Ed25519");
 
     /** RFC 8017, RFC 5758, RFC 8410. What uses SHA-1 is left out: nobody trusts it any more. */
-    private static final Map<String, String> SIGNATURE_ALGORITHMS =
+    private static final Map<ASN1ObjectIdentifier, String> SIGNATURE_ALGORITHMS =
             Map.of(
-                    "2a864886f70d01010b",
+                    PKCSObjectIdentifiers.sha256WithRSAEncryption,
                     "SHA256withRSA",
-                    "2a864886f70d01010c",
+                    PKCSObjectIdentifiers.sha384WithRSAEncryption,
                     "SHA384withRSA",
-                    "2a864886f70d01010d",
+                    PKCSObjectIdentifiers.sha512WithRSAEncryption,
                     "SHA512withRSA",
-                    PSS,
+                    PKCSObjectIdentifiers.id_RSASSA_PSS,
                     "RSASSA-PSS",
-                    "2a8648ce3d040302",
+                    X9ObjectIdentifiers.ecdsa_with_SHA256,
                     "SHA256withECDSA",
-                    "2a8648ce3d040303",
+                    X9ObjectIdentifiers.ecdsa_with_SHA384,
                     "SHA384withECDSA",
-                    "2a8648ce3d040304",
+                    X9ObjectIdentifiers.ecdsa_with_SHA512,
                     "SHA512withECDSA",
-                    "2b6570",
+                    ED25519,
                     "Ed25519");
 
     private final byte[] der;
-    private final byte[] signed;
-    private final byte[] key;
-    private final String keyAlgorithm;
-    private final String signatureAlgorithm;
-    private final Optional<byte[]> signatureParameters;
-    private final byte[] signature;
+    private final CertificationRequest request;
+    private final SubjectPublicKeyInfo key;
     private final List<Attribute> subject;
-    private final List<DerReader.Element> alternativeNames;
+    private final List<GeneralName> alternativeNames;
 
-    private record Attribute(String id, String value) {}
+    private record Attribute(ASN1ObjectIdentifier id, String value) {}
 
-    private CertificateRequest(DerReader.Element request) {
-        der = request.whole();
-        var parts = request.inside();
-        var info = parts.next(DerReader.SEQUENCE);
-        signed = info.whole();
-        var fields = info.inside();
-        fields.next();
-        subject = attributes(fields.next(DerReader.SEQUENCE));
-        var keyInfo = fields.next(DerReader.SEQUENCE);
-        key = keyInfo.whole();
-        keyAlgorithm = id(keyInfo.inside().next(DerReader.SEQUENCE).inside());
-        alternativeNames =
-                fields.hasMore() ? alternativeNames(fields.next(DerReader.CONTEXT_0)) : List.of();
-        var algorithm = parts.next(DerReader.SEQUENCE).inside();
-        signatureAlgorithm = id(algorithm);
-        signatureParameters =
-                algorithm.hasMore() ? Optional.of(algorithm.next().whole()) : Optional.empty();
-        byte[] bits = parts.next(DerReader.BIT_STRING).bytes();
-        // The first byte counts unused bits, of which a signature has none.
-        if (bits.length == 0 || bits[0] != 0) {
+    private CertificateRequest(byte[] der) {
+        this.der = der;
+        this.request = StrictAsn1.read(der, CertificationRequest::getInstance);
+        var info = request.getCertificationRequestInfo();
+        if (info.getAttributes() == null) {
+            throw new IllegalArgumentException("asn1: syntax error: sequence truncated");
+        }
+
+        this.key = info.getSubjectPublicKeyInfo();
+        this.subject = attributes(info.getSubject());
+        this.alternativeNames = RequestedNames.of(info.getAttributes());
+        if (request.getSignature().getPadBits() != 0) {
             throw new IllegalArgumentException(
                     "asn1: syntax error: invalid padding bits in BIT STRING");
         }
-        signature = Arrays.copyOfRange(bits, 1, bits.length);
     }
 
     /**
@@ -119,64 +103,27 @@ public final class CertificateRequest {
         if (blocks.isEmpty() || !blocks.getFirst().type().equals(TYPE)) {
             throw new IllegalArgumentException("PEM block type must be " + TYPE);
         }
-        return new CertificateRequest(
-                new DerReader(blocks.getFirst().der()).next(DerReader.SEQUENCE));
-    }
-
-    private static String id(DerReader reader) {
-        return HexFormat.of().formatHex(reader.next(DerReader.OBJECT_ID).bytes());
-    }
-
-    private static List<Attribute> attributes(DerReader.Element subject) {
-        var attributes = new ArrayList<Attribute>();
-        for (var sets = subject.inside(); sets.hasMore(); ) {
-            for (var pairs = sets.next(DerReader.SET).inside(); pairs.hasMore(); ) {
-                var pair = pairs.next(DerReader.SEQUENCE).inside();
-                String id = id(pair);
-                var value = pair.next();
-                attributes.add(
-                        new Attribute(
-                                id,
-                                new String(
-                                        value.bytes(),
-                                        value.tag() == BMP_STRING ? UTF_16BE : UTF_8)));
-            }
-        }
-        return List.copyOf(attributes);
-    }
-
-    private static List<DerReader.Element> alternativeNames(DerReader.Element requested) {
-        var names = new ArrayList<DerReader.Element>();
-        for (var attributes = requested.inside(); attributes.hasMore(); ) {
-            var attribute = attributes.next(DerReader.SEQUENCE).inside();
-            if (!id(attribute).equals(EXTENSIONS)) {
-                continue;
-            }
-            var extensions =
-                    attribute.next(DerReader.SET).inside().next(DerReader.SEQUENCE).inside();
-            while (extensions.hasMore()) {
-                var extension = extensions.next(DerReader.SEQUENCE).inside();
-                if (id(extension).equals(ALTERNATIVE_NAMES)) {
-                    names.addAll(generalNames(extension));
-                }
-            }
-        }
-        return names;
+        return new CertificateRequest(blocks.getFirst().der());
     }
 
     /**
-     * @param extension after its id
+     * Go ignores an attribute that it cannot read as a string. Such a request is rejected here,
+     * because the signer copies the attribute, and another parser could read a group from it.
      */
-    private static List<DerReader.Element> generalNames(DerReader extension) {
-        var value = extension.next();
-        if (value.tag() == DerReader.BOOLEAN) { // Whether it is critical.
-            value = extension.next();
+    private static List<Attribute> attributes(X500Name subject) {
+        var attributes = new ArrayList<Attribute>();
+        for (var part : subject.getRDNs()) {
+            for (var attribute : StrictAsn1.as(part, _ -> part.getTypesAndValues())) {
+                var id = attribute.getType();
+                var text = StrictAsn1.findText(attribute.getValue());
+                if (text.isEmpty() && (id.equals(BCStyle.CN) || id.equals(BCStyle.O))) {
+                    throw new IllegalArgumentException(
+                            "x509: invalid RDNSequence: invalid attribute value: unsupported string type");
+                }
+                text.ifPresent(value -> attributes.add(new Attribute(id, value)));
+            }
         }
-        var all = new ArrayList<DerReader.Element>();
-        for (var names = value.inside().next(DerReader.SEQUENCE).inside(); names.hasMore(); ) {
-            all.add(names.next());
-        }
-        return all;
+        return List.copyOf(attributes);
     }
 
     /** The bytes that were parsed. A signer must use these: PEM readers may pick other blocks. */
@@ -187,7 +134,7 @@ public final class CertificateRequest {
     /** The organizations of the subject: the groups that its certificate would bring. */
     public List<String> organizations() {
         return subject.stream()
-                .filter(attribute -> attribute.id().equals(ORGANIZATION))
+                .filter(attribute -> attribute.id().equals(BCStyle.O))
                 .map(Attribute::value)
                 .toList();
     }
@@ -195,7 +142,7 @@ public final class CertificateRequest {
     /** The name of the subject, empty if it has none; of several the last counts, as in Go. */
     public String commonName() {
         return subject.stream()
-                .filter(attribute -> attribute.id().equals(COMMON_NAME))
+                .filter(attribute -> attribute.id().equals(BCStyle.CN))
                 .map(Attribute::value)
                 .reduce("", (_, last) -> last);
     }
@@ -203,7 +150,8 @@ public final class CertificateRequest {
     /** Which kinds of other names of the subject it asks for. */
     public Set<AlternativeName> alternativeNames() {
         var kinds = EnumSet.noneOf(AlternativeName.class);
-        alternativeNames.forEach(name -> AlternativeName.find(name.tag()).ifPresent(kinds::add));
+        alternativeNames.forEach(
+                name -> AlternativeName.find(name.getTagNo()).ifPresent(kinds::add));
         return Collections.unmodifiableSet(kinds);
     }
 
@@ -215,7 +163,8 @@ public final class CertificateRequest {
         var hosts = new ArrayList<String>();
         for (var name : alternativeNames) {
             Optional<String> host =
-                    AlternativeName.find(name.tag()).flatMap(kind -> host(kind, name.bytes()));
+                    AlternativeName.find(name.getTagNo())
+                            .flatMap(kind -> host(kind, name.getName()));
             if (host.isEmpty()) {
                 return Optional.empty();
             }
@@ -224,22 +173,22 @@ public final class CertificateRequest {
         return Optional.of(List.copyOf(hosts));
     }
 
-    private static Optional<String> host(AlternativeName kind, byte[] value) {
+    private static Optional<String> host(AlternativeName kind, ASN1Encodable value) {
         return switch (kind) {
             case DNS ->
-                    Optional.of(new String(value, UTF_8))
+                    Optional.of(ASN1IA5String.getInstance(value).getString())
                             .filter(name -> Names.dns1123Subdomain(name).isEmpty())
                             .filter(name -> IpAddress.find(name).isEmpty());
             case IP ->
-                    value.length == 4 || value.length == 16
-                            ? Optional.of(
+                    Optional.of(ASN1OctetString.getInstance(value).getOctets())
+                            .map(
+                                    bytes ->
                                             new IpAddress(
-                                                    new BigInteger(1, value),
-                                                    value.length * 8,
+                                                    new BigInteger(1, bytes),
+                                                    bytes.length * 8,
                                                     false))
-                                    .filter(address -> !address.isMapped())
-                                    .map(IpAddress::canonical)
-                            : Optional.empty();
+                            .filter(address -> !address.isMapped())
+                            .map(IpAddress::canonical);
             case EMAIL, URI -> Optional.empty();
         };
     }
@@ -250,6 +199,8 @@ public final class CertificateRequest {
      * @throws IllegalArgumentException when the signature is not of the key in the request
      */
     public void requireSignature() {
+        var signatureAlgorithm = request.getSignatureAlgorithm().getAlgorithm();
+        var keyAlgorithm = key.getAlgorithm().getAlgorithm();
         String algorithm = SIGNATURE_ALGORITHMS.get(signatureAlgorithm);
         if (algorithm == null || !KEY_ALGORITHMS.containsKey(keyAlgorithm)) {
             throw new IllegalArgumentException(
@@ -258,12 +209,12 @@ public final class CertificateRequest {
         boolean genuine;
         try {
             var verifier = Signature.getInstance(algorithm);
-            if (signatureAlgorithm.equals(PSS)) {
+            if (signatureAlgorithm.equals(PKCSObjectIdentifiers.id_RSASSA_PSS)) {
                 verifier.setParameter(pssParameters());
             }
             verifier.initVerify(publicKey());
-            verifier.update(signed);
-            genuine = verifier.verify(signature);
+            verifier.update(StrictAsn1.encoded(ASN1Sequence.getInstance(der).getObjectAt(0)));
+            genuine = verifier.verify(request.getSignature().getOctets());
         } catch (GeneralSecurityException | IOException _) {
             genuine = false;
         }
@@ -278,13 +229,14 @@ public final class CertificateRequest {
     }
 
     private PublicKey publicKey() throws GeneralSecurityException {
-        return KeyFactory.getInstance(KEY_ALGORITHMS.get(keyAlgorithm))
-                .generatePublic(new X509EncodedKeySpec(key));
+        return KeyFactory.getInstance(KEY_ALGORITHMS.get(key.getAlgorithm().getAlgorithm()))
+                .generatePublic(new X509EncodedKeySpec(StrictAsn1.encoded(key)));
     }
 
     private PSSParameterSpec pssParameters() throws GeneralSecurityException, IOException {
         var parameters = AlgorithmParameters.getInstance("RSASSA-PSS");
-        parameters.init(signatureParameters.orElseThrow(IOException::new));
+        var named = Optional.ofNullable(request.getSignatureAlgorithm().getParameters());
+        parameters.init(StrictAsn1.encoded(named.orElseThrow(IOException::new)));
         return parameters.getParameterSpec(PSSParameterSpec.class);
     }
 }

@@ -4,14 +4,14 @@ import java.util.Arrays;
 
 /**
  * Reads DER (X.690) element by element: definite lengths of at most four bytes, tags of one byte.
- * Owned by one parse.
+ * Owned by one parse. It serves {@link Pem}, which agents use without Bouncy Castle on their class
+ * path.
  */
 final class DerReader {
-    static final int BOOLEAN = 0x01;
+
     static final int BIT_STRING = 0x03;
-    static final int OBJECT_ID = 0x06;
+
     static final int SEQUENCE = 0x30;
-    static final int SET = 0x31;
 
     /** The constructed element with the tag [0] of its context. */
     static final int CONTEXT_0 = 0xa0;
@@ -35,14 +35,10 @@ final class DerReader {
     /**
      * One element.
      *
-     * @param start where its tag stands
      * @param content where its content begins
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Element(byte[] data, int tag, int start, int content, int end) {
-        byte[] whole() {
-            return Arrays.copyOfRange(data, start, end);
-        }
+    record Element(byte[] data, int tag, int content, int end) {
 
         byte[] bytes() {
             return Arrays.copyOfRange(data, content, end);
@@ -53,17 +49,13 @@ final class DerReader {
         }
     }
 
-    boolean hasMore() {
-        return at < end;
-    }
-
     /**
      * The next element.
      *
      * @throws IllegalArgumentException when there is none
      */
     Element next() {
-        int start = at;
+
         int tag = unsignedByte();
         int length = unsignedByte();
         if (length > 0x80) {
@@ -83,7 +75,7 @@ final class DerReader {
         }
         int content = at;
         at += length;
-        return new Element(data, tag, start, content, at);
+        return new Element(data, tag, content, at);
     }
 
     /**

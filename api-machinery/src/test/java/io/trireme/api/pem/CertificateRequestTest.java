@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import org.bouncycastle.asn1.ASN1Sequence;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,9 +88,9 @@ class CertificateRequestTest {
     @ValueSource(strings = {"ec", "rsa", "pss", "ed25519", "names"})
     void changedByteIsRefused(String name) throws IOException {
         byte[] der = PemBlock.all(file(name)).getFirst().der();
-        var parts = new DerReader(der).next().inside();
-        int algorithmAt = parts.next().end();
-        int algorithmEnd = parts.next().end();
+        var parts = ASN1Sequence.getInstance(der);
+        int algorithmEnd = der.length - StrictAsn1.encoded(parts.getObjectAt(2)).length;
+        int algorithmAt = algorithmEnd - StrictAsn1.encoded(parts.getObjectAt(1)).length;
         for (int i = 0; i < der.length; i++) {
             refuse(name + " cut at " + i, Arrays.copyOf(der, i));
             byte[] changed = der.clone();
