@@ -105,8 +105,10 @@
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>4.2.40</version></dependency>
       <!-- Bouncy Castle: makes the cluster CA and certificates; the JDK can read them, not make them. -->
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.87</version></dependency>
-      <!-- Its provider alone: bcrypt, in which etcd keeps passwords, for the store's etcd API; ASN.1 of its key files. -->
+      <!-- Its provider alone: bcrypt, in which etcd keeps passwords, for the store's etcd API; ASN.1 of its key files and of certificate requests. -->
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>1.87</version></dependency>
+      <!-- Nimbus JOSE: parses key sets and verifies the JWTs of OpenID Connect issuers. -->
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.10</version></dependency>
       <!-- picocli: the command line of `trireme`. -->
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
       <!-- SLF4J and Logback: logs with key-values. -->

@@ -101,6 +101,13 @@ etcd-bind: 127.0.0.1:2379
 # An AuthorizationConfiguration, which adds webhooks to the authorizers Node and RBAC. Optional; the same on all servers.
 # authorization-config: /etc/trireme/authorization.yaml
 
+# OpenID Connect issuers, as an AuthenticationConfiguration. Optional.
+# authentication-config: /etc/trireme/authentication.yaml
+
+# The audit policy (default: metadata of writes) and log (default: audit/NAME.log beside data-dir; none switches it off).
+# audit-policy-file: /etc/trireme/audit-policy.yaml
+# audit-log-path: /var/lib/trireme/audit/audit.log
+
 # The issuer of service account tokens, and the audiences of tokens that request none (default: the issuer); must
 # be equal on all servers. With an https issuer, OIDC discovery is at /.well-known/openid-configuration. Its
 # jwks_uri defaults to https://API-ADVERTISE/openid/v1/jwks.

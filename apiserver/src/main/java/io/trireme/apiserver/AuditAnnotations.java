@@ -17,11 +17,17 @@ public final class AuditAnnotations {
     public static final String TRUNCATED = "audit.k8s.io/truncated";
 
     private static final ScopedValue<AuditAnnotations> CURRENT = ScopedValue.newInstance();
-    private static final AuditAnnotations DISCARDED = new AuditAnnotations();
+
+    /** The annotations of a request that is not audited. */
+    public static final AuditAnnotations DISCARDED = new AuditAnnotations();
 
     private final SortedMap<String, String> values = new TreeMap<>();
     private int chars;
     private volatile boolean bodies;
+    private volatile ObjectIdentity object = new ObjectIdentity("", "", "");
+
+    /** The parts of an event's objectRef that come from the object and not from the URL. */
+    public record ObjectIdentity(String name, String uid, String resourceVersion) {}
 
     /** Annotates the current request's event. Does nothing if the request is not audited. */
     public static void add(String key, String value) {
@@ -30,7 +36,15 @@ public final class AuditAnnotations {
 
     /** Whether the current request is audited. Ask before computing an expensive value. */
     public static boolean enabled() {
-        return CURRENT.isBound();
+        return current() != DISCARDED;
+    }
+
+    /** Names the object that the current request writes. A later call replaces an earlier one. */
+    public static void identify(String name, String uid, String resourceVersion) {
+        var current = current();
+        if (current != DISCARDED) {
+            current.object = new ObjectIdentity(name, uid, resourceVersion);
+        }
     }
 
     /** The current request's annotations, or an instance that discards them. */
@@ -40,7 +54,7 @@ public final class AuditAnnotations {
 
     /** Runs an action with these as the current annotations. */
     public <T, X extends Throwable> T collect(ScopedValue.CallableOp<T, X> action) throws X {
-        return ScopedValue.where(CURRENT, this).call(action);
+        return this == current() ? action.call() : ScopedValue.where(CURRENT, this).call(action);
     }
 
     /** Adds an annotation from any thread. As in Kubernetes, a key keeps its first value. */
@@ -68,6 +82,10 @@ public final class AuditAnnotations {
         if (bodies) {
             put(key, value.get());
         }
+    }
+
+    public ObjectIdentity object() {
+        return object;
     }
 
     /** A copy of the annotations added so far. */

@@ -17,7 +17,7 @@ public final class FieldManager {
         if (!asked.isEmpty()) {
             return asked;
         }
-        String agent = userAgent.orElse("");
+        String agent = HeaderText.decode(userAgent.orElse(""));
         int slash = agent.indexOf('/');
         int end = slash < 0 ? agent.length() : slash;
         var name = new StringBuilder();

@@ -33,6 +33,6 @@ public final class WarningHeader {
                 out.append(c);
             }
         }
-        return out.append('"').toString();
+        return HeaderText.encode(out.append('"').toString());
     }
 }

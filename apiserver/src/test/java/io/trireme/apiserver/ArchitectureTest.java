@@ -145,6 +145,29 @@ final class ArchitectureTest {
                             "io.trireme.store..");
 
     @ArchTest
+    static final ArchRule AUDIT_AND_AUTHENTICATION_KNOW_NO_CHAIN_AND_NO_REGISTRY =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(ROOT + ".audit", ROOT + ".authentication")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(
+                            ROOT + ".chain",
+                            ROOT + ".routes",
+                            ROOT + ".server",
+                            ROOT + ".registry..",
+                            "io.trireme.store..");
+
+    @ArchTest
+    static final ArchRule NIMBUS_STAYS_IN_AUTHENTICATION =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackage(ROOT + ".authentication")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("com.nimbusds..");
+
+    @ArchTest
     static final ArchRule ROUTES_KNOW_NO_REGISTRY =
             noClasses()
                     .that()

@@ -305,7 +305,7 @@ public final class ControlPlane implements AutoCloseable {
                         HttpServerConfig.Limits.DEFAULT.toBuilder()
                                 .connectionsMax(config.apiConnectionsMax())
                                 .build());
-        var plain = ApiServerConfig.of(http);
+        var plain = AuditAndAuthentication.addTo(ApiServerConfig.of(http), config);
         var known =
                 config.isFrontProxy()
                         ? plain.withFrontProxy(

@@ -3,6 +3,7 @@ package io.trireme.apiserver;
 import static java.util.Objects.requireNonNull;
 
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param clientCertificate as presented: only authentication knows whether the client CA signed it
  * @param remoteAddress host and port, or a word for a caller within the process
  * @param stream of a request that is passed on to another server; its {@code body} is empty
+ * @param clientIntermediates the certificates that the client presented after its own
  */
 @SuppressWarnings("ArrayRecordComponent") // bodies are large and never compared
 public record ApiRequest(
@@ -24,7 +26,8 @@ public record ApiRequest(
         byte[] body,
         Optional<X509Certificate> clientCertificate,
         String remoteAddress,
-        Optional<RequestStream> stream) {
+        Optional<RequestStream> stream,
+        List<X509Certificate> clientIntermediates) {
     /**
      * Marks a client that buffers responses in the server's own heap. Its paged lists end after a
      * few MiB, and so do the items in the response to its deletecollection.
@@ -40,6 +43,29 @@ public record ApiRequest(
         requireNonNull(clientCertificate, "clientCertificate");
         requireNonNull(remoteAddress, "remoteAddress");
         requireNonNull(stream, "stream");
+        clientIntermediates = List.copyOf(clientIntermediates);
+    }
+
+    /** A request without intermediate certificates. */
+    public ApiRequest(
+            String method,
+            String path,
+            QueryParameters query,
+            HttpHeaders headers,
+            byte[] body,
+            Optional<X509Certificate> clientCertificate,
+            String remoteAddress,
+            Optional<RequestStream> stream) {
+        this(
+                method,
+                path,
+                query,
+                headers,
+                body,
+                clientCertificate,
+                remoteAddress,
+                stream,
+                List.of());
     }
 
     /** A request that was read whole. */
@@ -65,7 +91,15 @@ public record ApiRequest(
     /** The same with other headers. */
     public ApiRequest withHeaders(HttpHeaders headers) {
         return new ApiRequest(
-                method, path, query, headers, body, clientCertificate, remoteAddress, stream);
+                method,
+                path,
+                query,
+                headers,
+                body,
+                clientCertificate,
+                remoteAddress,
+                stream,
+                clientIntermediates);
     }
 
     /** Whether the client wants the reply as messages of a WebSocket. */

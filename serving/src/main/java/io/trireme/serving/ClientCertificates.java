@@ -1,24 +1,31 @@
 package io.trireme.serving;
 
+import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
 
 import java.security.GeneralSecurityException;
-import java.security.cert.CertPathValidator;
+import java.security.MessageDigest;
+import java.security.cert.CertPath;
+import java.security.cert.CertPathBuilder;
+import java.security.cert.CertStore;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.PKIXParameters;
+import java.security.cert.CollectionCertStoreParameters;
+import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.TrustAnchor;
+import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Date;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 import javax.naming.InvalidNameException;
 import javax.naming.NamingException;
@@ -28,27 +35,32 @@ import javax.security.auth.x500.X500Principal;
 
 /**
  * Users by client certificate: the common name is the user, each organization a group. A
- * certificate counts when the client CA signed it, it is valid now, and it may be used by clients.
+ * certificate is accepted if a chain leads from it to a client CA, and every certificate below that
+ * CA is valid now and may be used by clients.
  */
 public final class ClientCertificates {
     private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
     private static final String ANY_USAGE = "2.5.29.37.0";
+    private static final String CREDENTIAL_ID = "authentication.kubernetes.io/credential-id";
+
+    /** Kubernetes' subject attribute for a user's UID, and the keyword that it gets here. */
+    private static final String UID_OID = "1.3.6.1.4.1.57683.2";
+
+    private static final String UID = "KUBERNETESUID";
     private static final int CACHE_MAX = 1024;
+
+    /** The search for a chain grows fast with the number of certificates to choose from. */
+    private static final int INTERMEDIATES_MAX = 5;
 
     private final Set<TrustAnchor> anchors = new LinkedHashSet<>();
 
-    /**
-     * Certificates whose signature held; their dates are looked at each time. Guarded by itself.
-     */
-    private final Map<X509Certificate, User> verified =
-            new LinkedHashMap<>(16, 0.75f, true) {
-                private static final long serialVersionUID = 1L;
+    /** Chains whose signatures held; their dates are checked each time. Guarded by itself. */
+    private final LinkedHashMap<Presented, Verified> verified =
+            new LinkedHashMap<>(16, 0.75f, true);
 
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<X509Certificate, User> eldest) {
-                    return size() > CACHE_MAX;
-                }
-            };
+    private record Presented(X509Certificate leaf, List<X509Certificate> intermediates) {}
+
+    private record Verified(User user, List<X509Certificate> chain) {}
 
     public ClientCertificates(List<X509Certificate> authorities) {
         for (var authority : authorities) {
@@ -56,44 +68,89 @@ public final class ClientCertificates {
         }
     }
 
-    /** The user, or empty if the certificate proves nothing. */
-    public Optional<User> find(X509Certificate certificate, Instant now) {
-        try {
-            certificate.checkValidity(Date.from(now));
-        } catch (CertificateException _) {
-            return Optional.empty();
-        }
-        synchronized (verified) {
-            var known = verified.get(certificate);
-            if (known != null) {
-                return Optional.of(known);
-            }
-        }
-        if (anchors.isEmpty() || !signed(certificate, now) || !forClients(certificate)) {
-            return Optional.empty();
-        }
-        var user = userOf(certificate.getSubjectX500Principal());
-        user.ifPresent(
-                found -> {
-                    synchronized (verified) {
-                        verified.put(certificate, found);
-                    }
-                });
-        return user;
+    /** The user of a request's certificate; empty if it has none that is valid. */
+    public Optional<User> find(ApiRequest request, Instant now) {
+        return request.clientCertificate()
+                .flatMap(leaf -> find(leaf, request.clientIntermediates(), now));
     }
 
-    private boolean signed(X509Certificate certificate, Instant now) {
+    /** The user of a certificate that a client CA has signed itself. */
+    public Optional<User> find(X509Certificate certificate, Instant now) {
+        return find(certificate, List.of(), now);
+    }
+
+    Optional<User> find(X509Certificate leaf, List<X509Certificate> intermediates, Instant now) {
+        var presented =
+                new Presented(
+                        leaf,
+                        intermediates.subList(
+                                0, Math.min(intermediates.size(), INTERMEDIATES_MAX)));
+        Verified known;
+        synchronized (verified) {
+            known = verified.get(presented);
+        }
+        if (known != null && isCurrent(known.chain, now)) {
+            return Optional.of(known.user);
+        }
+        var found = verify(presented, now);
+        synchronized (verified) {
+            found.ifPresent(result -> verified.put(presented, result));
+            if (verified.size() > CACHE_MAX) {
+                verified.pollFirstEntry();
+            }
+        }
+        return found.map(Verified::user);
+    }
+
+    private static boolean isCurrent(List<X509Certificate> chain, Instant now) {
         try {
-            var path =
-                    CertificateFactory.getInstance("X.509").generateCertPath(List.of(certificate));
-            var parameters = new PKIXParameters(anchors);
-            parameters.setRevocationEnabled(false);
-            parameters.setDate(Date.from(now));
-            CertPathValidator.getInstance("PKIX").validate(path, parameters);
+            for (var certificate : chain) {
+                certificate.checkValidity(Date.from(now));
+            }
             return true;
-        } catch (GeneralSecurityException _) {
+        } catch (CertificateException _) {
             return false;
         }
+    }
+
+    private Optional<Verified> verify(Presented presented, Instant now) {
+        var leaf = presented.leaf;
+        if (anchors.isEmpty() || !isCurrent(List.of(leaf), now) || !forClients(leaf)) {
+            return Optional.empty();
+        }
+        try {
+            var chain = new ArrayList<>(List.of(leaf));
+            buildPath(presented, now).getCertificates().stream()
+                    .skip(1)
+                    .map(X509Certificate.class::cast)
+                    .forEach(chain::add);
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(leaf.getEncoded());
+            var extra =
+                    new TreeMap<>(
+                            Map.of(
+                                    CREDENTIAL_ID,
+                                    List.of("X509SHA256=" + HexFormat.of().formatHex(hash))));
+            return userOf(leaf.getSubjectX500Principal())
+                    .map(user -> new User(user.name(), user.uid(), user.groups(), extra))
+                    .map(user -> new Verified(user, chain));
+        } catch (GeneralSecurityException _) {
+            return Optional.empty();
+        }
+    }
+
+    private CertPath buildPath(Presented presented, Instant now) throws GeneralSecurityException {
+        var issuers =
+                presented.intermediates.stream()
+                        .filter(issuer -> issuer.getBasicConstraints() >= 0 && forClients(issuer))
+                        .toList();
+        var target = new X509CertSelector();
+        target.setCertificate(presented.leaf);
+        var parameters = new PKIXBuilderParameters(anchors, target);
+        parameters.addCertStore(
+                CertStore.getInstance("Collection", new CollectionCertStoreParameters(issuers)));
+        parameters.setRevocationEnabled(false);
+        parameters.setDate(Date.from(now));
+        return CertPathBuilder.getInstance("PKIX").build(parameters).getCertPath();
     }
 
     /** A certificate without the extension may be used for anything. */
@@ -109,9 +166,12 @@ public final class ClientCertificates {
     static Optional<User> userOf(X500Principal subject) {
         try {
             var groups = new ArrayList<String>();
+            var uids = new ArrayList<String>();
             String name = "";
             // Rdns come from the last to the first, attributes of one Rdn in any order.
-            for (var rdn : new LdapName(subject.getName(X500Principal.RFC2253)).getRdns()) {
+            for (var rdn :
+                    new LdapName(subject.getName(X500Principal.RFC2253, Map.of(UID_OID, UID)))
+                            .getRdns()) {
                 var attributes = rdn.toAttributes().getAll();
                 while (attributes.hasMore()) {
                     var attribute = attributes.next();
@@ -120,13 +180,20 @@ public final class ClientCertificates {
                             name = value;
                         } else if (attribute.getID().equalsIgnoreCase("O")) {
                             groups.add(value);
+                        } else if (attribute.getID().equalsIgnoreCase(UID)) {
+                            uids.add(value);
                         }
                     }
                 }
             }
-            return name.isEmpty()
+            return name.isEmpty() || uids.size() > 1 || uids.contains("")
                     ? Optional.empty()
-                    : Optional.of(new User(name, "", groups, Collections.emptySortedMap()));
+                    : Optional.of(
+                            new User(
+                                    name,
+                                    String.join("", uids),
+                                    groups,
+                                    Collections.emptySortedMap()));
         } catch (InvalidNameException _) {
             return Optional.empty();
         } catch (NamingException _) {

@@ -55,6 +55,56 @@ final class ClientCertificatesTest {
     }
 
     @Test
+    void chainIsValidWhileItsIntermediatesAre() {
+        var upper = pki.intermediate("CN=upper", Duration.ofDays(1));
+        var lower = upper.intermediate("CN=lower", Duration.ofHours(1));
+        var joe = lower.client("CN=joe").certificate();
+        var unordered = List.of(upper.certificate(), pki.certificate(), lower.certificate());
+        var now = Instant.now();
+
+        assertEquals("joe", certificates.find(joe, unordered, now).orElseThrow().name());
+        assertEquals(
+                Optional.empty(), certificates.find(joe, unordered, now.plus(Duration.ofHours(2))));
+        assertEquals(Optional.empty(), certificates.find(joe, List.of(lower.certificate()), now));
+        assertEquals(Optional.empty(), certificates.find(joe, now));
+    }
+
+    @Test
+    void presentedCaIsNotTrusted() {
+        var foreign = new TestPki("CN=ca");
+        var joe = foreign.client("CN=joe").certificate();
+        assertEquals(
+                Optional.empty(),
+                certificates.find(joe, List.of(foreign.certificate()), Instant.now()));
+    }
+
+    @Test
+    void eachOfTwoCasWithOneNameIsTrusted() {
+        var next = new TestPki("CN=ca");
+        var both = new ClientCertificates(List.of(pki.certificate(), next.certificate()));
+        for (var ca : List.of(pki, next)) {
+            assertEquals(
+                    "joe",
+                    both.find(ca.client("CN=joe").certificate(), Instant.now())
+                            .orElseThrow()
+                            .name());
+        }
+    }
+
+    @Test
+    void subjectMayHaveOneUid() {
+        String uid = ",1.3.6.1.4.1.57683.2=";
+        assertEquals(
+                "u-1",
+                ClientCertificates.userOf(new X500Principal("CN=joe" + uid + "u-1"))
+                        .orElseThrow()
+                        .uid());
+        assertEquals(
+                Optional.empty(),
+                ClientCertificates.userOf(new X500Principal("CN=joe" + uid + "a" + uid + "b")));
+    }
+
+    @Test
     void withoutAnAuthorityNobodyIsKnown() {
         var joe = pki.client("CN=joe").certificate();
         assertEquals(Optional.empty(), new ClientCertificates(List.of()).find(joe, Instant.now()));

@@ -29,7 +29,7 @@ final class AdmissionTypes {
             struct(
                     "kubernetes.GroupVersionResource",
                     Map.of("group", TEXT, "version", TEXT, "resource", TEXT));
-    private static final StructType USER =
+    static final StructType USER =
             struct(
                     "kubernetes.UserInfo",
                     Map.of(

@@ -1,6 +1,10 @@
 package io.trireme.api.cel;
 
 import dev.cel.common.CelAbstractSyntaxTree;
+import dev.cel.common.ast.CelConstant;
+import dev.cel.common.ast.CelExpr;
+import dev.cel.common.navigation.CelNavigableAst;
+import dev.cel.common.navigation.CelNavigableExpr;
 import dev.cel.common.types.CelKind;
 import dev.cel.common.types.CelType;
 
@@ -42,6 +46,28 @@ final class Expression {
     boolean uses(String variable) {
         return ast.getReferenceMap().values().stream()
                 .anyMatch(reference -> reference.name().equals(variable));
+    }
+
+    /** Whether it contains {@code variable.field} or {@code variable.?field}. */
+    boolean selects(String variable, String field) {
+        return CelNavigableAst.fromAst(ast)
+                .getRoot()
+                .allNodes()
+                .map(CelNavigableExpr::expr)
+                .anyMatch(expr -> selects(expr, variable, field));
+    }
+
+    private static boolean selects(CelExpr expr, String variable, String field) {
+        var select = expr.selectOrDefault();
+        var call = expr.callOrDefault();
+        return call.function().equals("_?._")
+                ? call.args().getFirst().identOrDefault().name().equals(variable)
+                        && call.args()
+                                .getLast()
+                                .constantOrDefault()
+                                .equals(CelConstant.ofValue(field))
+                : select.field().equals(field)
+                        && select.operand().identOrDefault().name().equals(variable);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.trireme.apiserver.aggregation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.apiserver.HeaderText;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.User;
 
@@ -23,15 +24,19 @@ public final class IdentityHeaders {
     private IdentityHeaders() {}
 
     static HttpHeaders of(User user) {
-        var headers = HttpHeaders.builder().add(USER, user.name());
+        var headers = HttpHeaders.builder().add(USER, HeaderText.encode(user.name()));
         if (!user.uid().isEmpty()) {
-            headers.add(UID, user.uid());
+            headers.add(UID, HeaderText.encode(user.uid()));
         }
-        user.groups().forEach(group -> headers.add(GROUP, group));
+        user.groups().forEach(group -> headers.add(GROUP, HeaderText.encode(group)));
         user.extra()
                 .forEach(
                         (key, values) ->
-                                values.forEach(value -> headers.add(EXTRA + escaped(key), value)));
+                                values.forEach(
+                                        value ->
+                                                headers.add(
+                                                        EXTRA + escaped(key),
+                                                        HeaderText.encode(value))));
         return headers.build();
     }
 

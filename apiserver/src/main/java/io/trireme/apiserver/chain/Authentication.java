@@ -3,6 +3,7 @@ package io.trireme.apiserver.chain;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.HeaderText;
 import io.trireme.apiserver.User;
 import io.trireme.serving.ClientCertificates;
 
@@ -11,8 +12,8 @@ import java.util.ArrayList;
 import java.util.Optional;
 
 /**
- * The step that finds out who asks: by client certificate, then by bearer token. Who shows nothing
- * is system:anonymous; who shows only what does not hold gets 401.
+ * The step that identifies the caller: by client certificate, then by bearer token. Invalid
+ * credentials get 401. A request without any is system:anonymous, where that is allowed.
  */
 final class Authentication {
     private static final ApiStatus UNAUTHORIZED =
@@ -28,20 +29,21 @@ final class Authentication {
         this.clock = clock;
     }
 
-    User authenticate(ApiRequest request) {
-        var certificate = request.clientCertificate();
+    User authenticate(ApiRequest request) throws InterruptedException {
+        var user = certificates.find(request, clock.instant());
         var token = bearerToken(request);
-        return certificate
-                .flatMap(shown -> certificates.find(shown, clock.instant()))
-                .or(() -> token.flatMap(tokens::find))
-                .map(Authentication::authenticated)
-                .orElseGet(
-                        () -> {
-                            if (certificate.isPresent() || token.isPresent()) {
-                                throw new ApiStatusException(UNAUTHORIZED);
-                            }
-                            return User.ANONYMOUS;
-                        });
+        if (user.isEmpty() && token.isPresent()) {
+            user = tokens.find(token.get());
+        }
+        if (user.isPresent()) {
+            return authenticated(user.get());
+        }
+        if (request.clientCertificate().isPresent()
+                || token.isPresent()
+                || !tokens.allowsAnonymous(request.path())) {
+            throw new ApiStatusException(UNAUTHORIZED);
+        }
+        return User.ANONYMOUS;
     }
 
     /** Other schemes, and an empty token, are as if nothing had been sent. */
@@ -50,7 +52,7 @@ final class Authentication {
                 .first("Authorization")
                 .map(header -> header.strip().split(" ", 3))
                 .filter(words -> words.length > 1 && words[0].equalsIgnoreCase("bearer"))
-                .map(words -> words[1])
+                .map(words -> HeaderText.decode(words[1]))
                 .filter(token -> !token.isEmpty())
                 .or(() -> BearerProtocol.token(request));
     }

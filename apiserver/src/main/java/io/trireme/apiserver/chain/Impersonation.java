@@ -3,6 +3,7 @@ package io.trireme.apiserver.chain;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.HeaderText;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.rbac.Attributes;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -30,12 +32,12 @@ final class Impersonation {
         this.authorizer = authorizer;
     }
 
-    /** The user to go on as. */
-    User resolve(ApiRequest request, RequestInfo info, User user) {
+    /** The user to impersonate; empty if the request names none. */
+    Optional<User> resolve(ApiRequest request, RequestInfo info, User user) {
         var asked = new Asked();
         request.headers().forEach(asked::take);
         if (asked.isEmpty()) {
-            return user;
+            return Optional.empty();
         }
         if (asked.name.isEmpty()) {
             throw new ApiStatusException(
@@ -50,7 +52,7 @@ final class Impersonation {
                     Authorization.refusal(
                             Attributes.of(info, user).withVerb(mode + info.verb()), ""));
         }
-        return asked.user();
+        return Optional.of(asked.user());
     }
 
     private boolean allowed(Asked asked, User user) {
@@ -107,10 +109,11 @@ final class Impersonation {
         private final List<String> groups = new ArrayList<>();
         private final SortedMap<String, List<String>> extra = new TreeMap<>();
 
-        void take(String header, String value) {
+        void take(String header, String sent) {
             if (!header.regionMatches(true, 0, PREFIX, 0, PREFIX.length())) {
                 return;
             }
+            String value = HeaderText.decode(sent);
             String lower = header.toLowerCase(Locale.ROOT);
             if (lower.startsWith(EXTRA_PREFIX)) {
                 extra.computeIfAbsent(

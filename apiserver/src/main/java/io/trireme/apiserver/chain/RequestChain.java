@@ -1,12 +1,15 @@
 package io.trireme.apiserver.chain;
 
 import io.trireme.api.GroupResource;
+import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
+import io.trireme.apiserver.audit.Auditor;
+import io.trireme.apiserver.audit.RequestAudit;
 import io.trireme.apiserver.flowcontrol.FlowControl;
 import io.trireme.apiserver.flowcontrol.Permit;
 import io.trireme.apiserver.http.StatusReplies;
@@ -24,14 +27,17 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
- * The path of a request: info → authentication → impersonation → flow control → authorization →
- * handler. Failures of every step become replies here, by {@link StatusReplies}.
+ * The path of a request: info → authentication → audit → impersonation → flow control →
+ * authorization → handler. Failures of every step become replies here, by {@link StatusReplies}.
  */
 public final class RequestChain implements RequestHandler, AutoCloseable {
     private static final String AUDIT_ID = "Audit-Id";
     private static final String CACHE_CONTROL = "Cache-Control";
 
+    private static final int AUDIT_ID_LENGTH_MAX = 256;
+
     private final Authentication authentication;
+    private final Auditor auditor;
     private final Impersonation impersonation;
     private final FlowControl flowControl;
     private final ConcurrencyLimit concurrency;
@@ -65,7 +71,13 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
             InstantSource clock,
             RandomGenerator random) {}
 
+    /** A chain that audits nothing. */
     public RequestChain(Parts parts) {
+        this(parts, Auditor.off());
+    }
+
+    public RequestChain(Parts parts, Auditor auditor) {
+        this.auditor = auditor;
         this.authentication =
                 new Authentication(parts.certificates(), parts.tokens(), parts.clock());
         this.impersonation = new Impersonation(parts.authorizer());
@@ -94,7 +106,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     /** From the wire: whoever it is has to show it. */
     @Override
     public void handle(ApiRequest request, Target target) throws IOException, InterruptedException {
-        serve(request, target, authentication::authenticate);
+        serve(request, target, authentication::authenticate, false);
     }
 
     /**
@@ -104,7 +116,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     public ApiReply handle(ApiRequest request, User user) throws InterruptedException {
         var reply = new ApiReply[1];
         try {
-            serve(request, made -> reply[0] = made, _ -> user);
+            serve(request, made -> reply[0] = made, _ -> user, true);
         } catch (IOException e) {
             throw new IllegalStateException("nothing is sent here", e);
         }
@@ -112,13 +124,13 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     }
 
     private interface Identity {
-        User of(ApiRequest request);
+        User of(ApiRequest request) throws InterruptedException;
     }
 
-    private void serve(ApiRequest request, Target target, Identity identity)
+    private void serve(ApiRequest request, Target target, Identity identity, boolean inProcess)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
-        String id = new UUID(random.nextLong(), random.nextLong()).toString();
+        String id = auditId(request);
         RequestInfo info;
         try {
             info = RequestInfo.of(request);
@@ -128,10 +140,13 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         }
         boolean served = info.resourceRequest() && known.test(info.groupResource());
         int code = 0;
+        var audit = auditor.begin(id, request, info);
+        boolean bodyPending = false;
         try (var held = new Held()) {
-            var answer = answer(named(request, id), info, identity, held);
+            var answer = audit.responding(answer(named(request, id), info, identity, held, audit));
             var reply = withId(answer, id, held.flowHeaders);
             code = reply.status();
+            bodyPending = inProcess && reply instanceof ApiReply.Streaming;
             if (info.longRunning() && !(reply instanceof ApiReply.Full)) {
                 metrics.watching(request, info, served, 1);
                 try {
@@ -143,6 +158,9 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                 target.send(reply);
             }
         } finally {
+            if (!bodyPending) {
+                audit.complete();
+            }
             metrics.done(request, info, served, code, System.nanoTime() - start);
         }
     }
@@ -163,20 +181,50 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         }
     }
 
-    private ApiReply answer(ApiRequest request, RequestInfo info, Identity identity, Held held) {
+    private ApiReply answer(
+            ApiRequest request,
+            RequestInfo info,
+            Identity identity,
+            Held held,
+            RequestAudit audit) {
         try (var _ = endless(info) ? deadlines.none() : deadlines.guard()) {
             var caller = identity.of(request);
-            var user = impersonation.resolve(request, info, caller);
-            var route = flowControl.classify(info, user);
-            held.flowHeaders = route::addTo;
-            held.permit = concurrency.enter(route, request, info, user);
-            try (var _ = concurrency.enterSetup(route, request, info, user)) {
-                authorization.check(Attributes.of(info, user, request.query()));
-                return handler.handle(BearerProtocol.takenFrom(request), info, user);
-            }
+            audit.authenticated(caller);
+            return audit.annotations()
+                    .collect(() -> authorizeAndHandle(request, info, caller, held, audit));
         } catch (RuntimeException | InterruptedException e) {
-            return failures.of(e, request);
+            var reply = failures.of(e, request);
+            if (reply.status() == 500 && !(e instanceof ApiStatusException)) {
+                audit.panicked();
+            }
+            return reply;
         }
+    }
+
+    private ApiReply authorizeAndHandle(
+            ApiRequest request, RequestInfo info, User caller, Held held, RequestAudit audit)
+            throws InterruptedException {
+        var impersonated = impersonation.resolve(request, info, caller);
+        impersonated.ifPresent(audit::impersonated);
+        var user = impersonated.orElse(caller);
+        var route = flowControl.classify(info, user);
+        held.flowHeaders = route::addTo;
+        held.permit = concurrency.enter(route, request, info, user);
+        try (var _ = concurrency.enterSetup(route, request, info, user)) {
+            authorization.check(Attributes.of(info, user, request.query()));
+            audit.authorized();
+            return handler.handle(BearerProtocol.takenFrom(request), info, user);
+        }
+    }
+
+    /**
+     * As in Kubernetes, a client or a proxy may choose the ID, to follow a request across servers.
+     */
+    private String auditId(ApiRequest request) {
+        return request.headers()
+                .first(AUDIT_ID)
+                .filter(id -> !id.isEmpty() && id.length() <= AUDIT_ID_LENGTH_MAX)
+                .orElseGet(() -> new UUID(random.nextLong(), random.nextLong()).toString());
     }
 
     /** A watch's reply begins within the deadline; what is passed on has none. */
@@ -186,7 +234,9 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
 
     /** The request carries its name on, so that logs and replies agree on it. */
     private static ApiRequest named(ApiRequest request, String id) {
-        return request.withHeaders(request.headers().led(AUDIT_ID, id));
+        return request.headers().first(AUDIT_ID).filter(id::equals).isPresent()
+                ? request
+                : request.withHeaders(request.headers().led(AUDIT_ID, id));
     }
 
     /** Every reply names its request, as in Kubernetes' audit. */

@@ -1,5 +1,5 @@
 /**
- * The request path before the registry, one class a step: request info, authentication,
+ * The request path before the registry, one class a step: request info, authentication, audit,
  * impersonation, flow control, authorization, then the handler that answers.
  *
  * <p>{@link io.trireme.apiserver.chain.RequestChain} shows the order. Steps run on the request's

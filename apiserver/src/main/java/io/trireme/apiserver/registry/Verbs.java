@@ -5,6 +5,7 @@ import io.trireme.api.status.StatusObject;
 import io.trireme.api.text.GoText;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.AuditAnnotations;
 import io.trireme.apiserver.BodyFormats;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
@@ -196,13 +197,19 @@ final class Verbs {
     }
 
     private ObjectNode decode(Resource resource, ApiRequest request, WriteContext context) {
-        return BodyDecoder.decode(
-                request.body(),
-                BodyFormats.of(request.headers()),
-                resource.definition().schema(),
-                resource.definition().kind(),
-                context.options().fieldValidation(),
-                context.warnings());
+        var object =
+                BodyDecoder.decode(
+                        request.body(),
+                        BodyFormats.of(request.headers()),
+                        resource.definition().schema(),
+                        resource.definition().kind(),
+                        context.options().fieldValidation(),
+                        context.warnings());
+        AuditAnnotations.identify(
+                ObjectMeta.name(object),
+                ObjectMeta.uid(object),
+                ObjectMeta.text(object, "resourceVersion"));
+        return object;
     }
 
     ApiReply update(

@@ -93,7 +93,8 @@ public final class AccessReviews implements ApiHandler {
     }
 
     @Override
-    public ApiReply handle(ApiRequest request, RequestInfo info, User user) {
+    public ApiReply handle(ApiRequest request, RequestInfo info, User user)
+            throws InterruptedException {
         if (!info.name().isEmpty()) {
             throw new ApiStatusException(ApiStatus.unknownResource());
         }
@@ -131,7 +132,8 @@ public final class AccessReviews implements ApiHandler {
         sent.put("namespace", namespace);
     }
 
-    private ObjectNode answer(JsonNode spec, RequestInfo info, User user) {
+    private ObjectNode answer(JsonNode spec, RequestInfo info, User user)
+            throws InterruptedException {
         return switch (info.resource()) {
             case "selfsubjectaccessreviews" -> accessReview(spec, user, false);
             case "subjectaccessreviews" -> accessReview(spec, subject(spec), true);
@@ -334,7 +336,7 @@ public final class AccessReviews implements ApiHandler {
         return reply;
     }
 
-    private ObjectNode tokenReview(JsonNode spec) {
+    private ObjectNode tokenReview(JsonNode spec) throws InterruptedException {
         var reply = JsonNodeFactory.instance.objectNode();
         String token = spec.path("token").asString("");
         if (token.isEmpty()) {

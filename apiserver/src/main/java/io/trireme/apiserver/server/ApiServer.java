@@ -9,6 +9,8 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.FromCatalog;
 import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.User;
+import io.trireme.apiserver.audit.Auditor;
+import io.trireme.apiserver.authentication.ExternalAuthentication;
 import io.trireme.apiserver.chain.BearerTokens;
 import io.trireme.apiserver.chain.RequestChain;
 import io.trireme.apiserver.chain.TokenFile;
@@ -42,6 +44,8 @@ import java.util.stream.Stream;
 /** A running API server: one TLS port, and a door for callers within the process. */
 public final class ApiServer implements AutoCloseable {
     private final RequestChain chain;
+    private final Auditor auditor;
+    private final ExternalAuthentication authentication;
     private final List<PolicyBootstrap> bootstraps;
     private final FlowControlUpkeep flowControl;
     private final StatusReplies failures;
@@ -59,11 +63,20 @@ public final class ApiServer implements AutoCloseable {
     private ApiServer(ApiServerConfig config, ApiServerParts parts) {
         var failures = new StatusReplies();
         var labelled = new LabelledMetrics();
+        this.auditor = Auditor.open(config.audit(), labelled, parts.clock());
+        this.authentication =
+                new ExternalAuthentication(
+                        config.authentication(),
+                        parts.tokens().stream().map(own -> own.issuer().issuer()).toList(),
+                        labelled,
+                        parts.clock(),
+                        System::nanoTime);
         var tokens =
                 new BearerTokens(
                         tokenFile(config),
                         parts.tokens(),
-                        new BootstrapTokens(parts.objects(), parts.clock()));
+                        new BootstrapTokens(parts.objects(), parts.clock()),
+                        authentication);
         var authorizer = parts.authorizer();
         ready.addAll(parts.ready());
         ready.add(this::shutdownCheck);
@@ -98,7 +111,8 @@ public final class ApiServer implements AutoCloseable {
                                 labelled,
                                 failures,
                                 parts.clock(),
-                                parts.random()));
+                                parts.random()),
+                        auditor);
         this.bootstraps =
                 plans(config, known.get(), parts).stream()
                         .map(
@@ -121,6 +135,8 @@ public final class ApiServer implements AutoCloseable {
      */
     public static ApiServer open(ApiServerConfig config, ApiServerParts parts) {
         var server = new ApiServer(config, parts);
+        server.auditor.start();
+        server.authentication.start();
         try {
             server.http =
                     HttpServer.open(
@@ -194,7 +210,7 @@ public final class ApiServer implements AutoCloseable {
         try {
             return TextFiles.decode(Files.readAllBytes(file));
         } catch (IOException e) {
-            throw unusable(what, file, e);
+            throw ServerStartException.unusable(what, file, e);
         }
     }
 
@@ -225,7 +241,7 @@ public final class ApiServer implements AutoCloseable {
         try {
             return TokenFile.read(config.tokenFile().get());
         } catch (IOException e) {
-            throw unusable("token file", config.tokenFile().get(), e);
+            throw ServerStartException.unusable("token file", config.tokenFile().get(), e);
         }
     }
 
@@ -237,13 +253,8 @@ public final class ApiServer implements AutoCloseable {
         try {
             return new ClientCertificates(Pem.certificates(Files.readAllBytes(file.get())));
         } catch (IOException | IllegalArgumentException e) {
-            throw unusable("client CA", file.get(), e);
+            throw ServerStartException.unusable("client CA", file.get(), e);
         }
-    }
-
-    private static ServerStartException unusable(String what, Path file, Exception e) {
-        return new ServerStartException(
-                "cannot use the " + what + " " + file + ": " + e.getMessage(), e);
     }
 
     /** Where the server listens, with the real port. */
@@ -273,5 +284,7 @@ public final class ApiServer implements AutoCloseable {
             http.close();
         }
         chain.close();
+        authentication.close();
+        auditor.close();
     }
 }

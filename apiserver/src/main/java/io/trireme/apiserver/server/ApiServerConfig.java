@@ -2,6 +2,8 @@ package io.trireme.apiserver.server;
 
 import static java.util.Objects.requireNonNull;
 
+import io.trireme.apiserver.audit.AuditConfig;
+import io.trireme.apiserver.authentication.AuthenticationConfig;
 import io.trireme.apiserver.chain.RequestLimits;
 import io.trireme.apiserver.http.HttpServerConfig;
 
@@ -16,7 +18,9 @@ public record ApiServerConfig(
         HttpServerConfig http,
         RequestLimits limits,
         Optional<Path> tokenFile,
-        Optional<FrontProxy> frontProxy) {
+        Optional<FrontProxy> frontProxy,
+        AuditConfig audit,
+        AuthenticationConfig authentication) {
 
     /**
      * @param ca the authority of its certificate, PEM
@@ -29,6 +33,17 @@ public record ApiServerConfig(
         requireNonNull(limits, "limits");
         requireNonNull(tokenFile, "tokenFile");
         requireNonNull(frontProxy, "frontProxy");
+        requireNonNull(audit, "audit");
+        requireNonNull(authentication, "authentication");
+    }
+
+    /** Without audit, JWT issuers and token webhook. */
+    public ApiServerConfig(
+            HttpServerConfig http,
+            RequestLimits limits,
+            Optional<Path> tokenFile,
+            Optional<FrontProxy> frontProxy) {
+        this(http, limits, tokenFile, frontProxy, AuditConfig.OFF, AuthenticationConfig.NONE);
     }
 
     public static ApiServerConfig of(HttpServerConfig http) {
@@ -36,10 +51,20 @@ public record ApiServerConfig(
     }
 
     public ApiServerConfig withTokenFile(Path tokenFile) {
-        return new ApiServerConfig(http, limits, Optional.of(tokenFile), frontProxy);
+        return new ApiServerConfig(
+                http, limits, Optional.of(tokenFile), frontProxy, audit, authentication);
+    }
+
+    public ApiServerConfig withAudit(AuditConfig audit) {
+        return new ApiServerConfig(http, limits, tokenFile, frontProxy, audit, authentication);
+    }
+
+    public ApiServerConfig withAuthentication(AuthenticationConfig authentication) {
+        return new ApiServerConfig(http, limits, tokenFile, frontProxy, audit, authentication);
     }
 
     public ApiServerConfig withFrontProxy(FrontProxy proxy) {
-        return new ApiServerConfig(http, limits, tokenFile, Optional.of(proxy));
+        return new ApiServerConfig(
+                http, limits, tokenFile, Optional.of(proxy), audit, authentication);
     }
 }

@@ -5,6 +5,8 @@ import io.trireme.apiserver.HttpHeaders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -13,6 +15,7 @@ import java.util.Set;
  */
 public final class KubeconfigWebhook {
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(30);
     private static final Set<Integer> TRANSIENT_STATUSES = Set.of(429, 500, 502, 503, 504);
 
     private final WebhookKubeconfig kubeconfig;
@@ -47,7 +50,8 @@ public final class KubeconfigWebhook {
     /**
      * Posts JSON and returns the body of a 2xx response, which may have up to 1 MiB.
      *
-     * @param timeout covers all attempts and the delays between them
+     * @param timeout covers all attempts and the delays between them; one attempt takes at most 30
+     *     s
      * @throws WebhookException the last attempt failed; the message is that of Go's client
      */
     public byte[] post(byte[] json, Duration timeout, Retries retries)
@@ -55,10 +59,10 @@ public final class KubeconfigWebhook {
         long deadline = System.nanoTime() + timeout.toNanos();
         var backoff = retries.backoff();
         for (int attempt = 1; ; attempt++) {
+            var limit = Collections.min(List.of(left(deadline), ATTEMPT_TIMEOUT));
             String failure;
             try {
-                var response =
-                        calls.send("POST", kubeconfig.url(), headers(), json, left(deadline));
+                var response = calls.send("POST", kubeconfig.url(), headers(), json, limit);
                 if (response.status() / 100 == 2) {
                     return response.body();
                 }

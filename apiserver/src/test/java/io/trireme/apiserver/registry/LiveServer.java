@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** An API server with its wire on a free loopback port, over a store in memory. */
 final class LiveServer implements AutoCloseable {
@@ -55,6 +56,11 @@ final class LiveServer implements AutoCloseable {
     }
 
     LiveServer(Path folder, RequestLimits limits) throws IOException {
+        this(folder, limits, UnaryOperator.identity());
+    }
+
+    LiveServer(Path folder, RequestLimits limits, UnaryOperator<ApiServerConfig> configure)
+            throws IOException {
         var metrics = new MetricRegistry();
         api =
                 ResourceApi.open(
@@ -74,7 +80,9 @@ final class LiveServer implements AutoCloseable {
         var tokens = Files.writeString(folder.resolve("tokens.csv"), TOKENS);
         server =
                 ApiServer.open(
-                        new ApiServerConfig(http, limits, Optional.of(tokens), Optional.empty()),
+                        configure.apply(
+                                new ApiServerConfig(
+                                        http, limits, Optional.of(tokens), Optional.empty())),
                         new ApiServerParts(
                                 api.catalog(),
                                 api,

@@ -43,6 +43,11 @@ public record BackupSettings(
                     "token-file",
                     "authorization-config",
                     "scheduler-config",
+                    "audit-policy-file",
+                    "audit-log-path",
+                    "audit-webhook-config-file",
+                    "authentication-config",
+                    "authentication-token-webhook-config-file",
                     "backup-dir");
 
     static BackupSettings off(Path dataDir) {

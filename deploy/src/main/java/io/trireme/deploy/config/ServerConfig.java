@@ -71,7 +71,9 @@ public record ServerConfig(
         UpgradeSettings upgrade,
         ControllerSettings controllers,
         boolean metricsServer,
-        SchedulerSettings scheduler) {
+        SchedulerSettings scheduler,
+        AuditSettings audit,
+        AuthenticationSettings authentication) {
 
     public static final String SERVICE_CIDR_DEFAULT = "10.0.0.0/24";
 
@@ -175,7 +177,9 @@ public record ServerConfig(
                 UpgradeSettings.DEFAULT,
                 controllers,
                 true,
-                SchedulerSettings.DEFAULT);
+                SchedulerSettings.DEFAULT,
+                AuditSettings.OFF,
+                AuthenticationSettings.NONE);
     }
 
     private static void requireServiceRanges(String text) {
@@ -257,7 +261,9 @@ public record ServerConfig(
                         UpgradeSettings.load(settings),
                         ControllerSettings.load(settings),
                         !settings.flag("disable-metrics-server"),
-                        SchedulerSettings.load(settings));
+                        SchedulerSettings.load(settings),
+                        AuditSettings.load(settings),
+                        AuthenticationSettings.load(settings));
         settings.refuseUnknown();
         return config;
     }

@@ -66,6 +66,8 @@ record MachineCleanup(MachineFiles files, Services services, Consumer<String> pr
     }
 
     private void deleteLogs() throws IOException {
+        requireNoMountsBelow(files.audit());
+        MachineFiles.delete(files.audit());
         if (Files.isDirectory(files.logs())) {
             try (var logs =
                     Files.newDirectoryStream(files.logs(), "{server,agent}.{out,log,log.[0-9]}")) {

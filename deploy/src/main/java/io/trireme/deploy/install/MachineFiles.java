@@ -79,6 +79,11 @@ public record MachineFiles(Path root) {
         return serverState().resolve("backups");
     }
 
+    /** The directory of the default audit log. */
+    Path audit() {
+        return serverState().resolve("audit");
+    }
+
     Path agentData() {
         return root.resolve("var/lib/trireme-agent");
     }

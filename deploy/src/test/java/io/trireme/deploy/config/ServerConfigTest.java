@@ -55,6 +55,16 @@ final class ServerConfigTest {
     }
 
     @Test
+    void auditLogLiesOutsideTheDataDirectory() throws IOException {
+        assertEquals(Optional.of(Path.of("/audit/a.log")), load(GOOD).audit().log());
+        assertEquals(Optional.of(Path.of("-")), load(GOOD, "--audit-log-path=-").audit().log());
+        assertEquals(Optional.empty(), load(GOOD, "--audit-log-path=none").audit().log());
+        assertEquals(
+                "audit-log-path /d/a.log must lie outside data-dir",
+                refusal(GOOD, "--audit-log-path=/d/a.log"));
+    }
+
+    @Test
     void doorForEtcdsClientsIsClosedUnlessConfigured() throws IOException {
         assertTrue(load(GOOD).etcd().isEmpty());
         String doors = GOOD + "etcd-bind: 127.0.0.1:3001\netcd-members: {b: 127.0.0.1:3002}\n";

@@ -1,5 +1,6 @@
 package io.trireme.deploy.embedded;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,6 +21,8 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 
 class EmbeddedControlPlaneIT {
     @Test
@@ -38,6 +41,7 @@ class EmbeddedControlPlaneIT {
 
             assertEquals("default", made.getSpec().getServiceAccountName());
             assertTrue(kubernetes.ca().startsWith(folder));
+            assertAudited(folder.resolve("server-1/audit/server-1.log"));
         } finally {
             kubernetes.close();
         }
@@ -48,6 +52,17 @@ class EmbeddedControlPlaneIT {
         assertThrows(
                 ConnectException.class,
                 () -> new Socket(InetAddress.getLoopbackAddress(), port).close());
+    }
+
+    /** By default the client's write is logged, and so is that of a controller in the process. */
+    private static void assertAudited(Path log) {
+        var wanted =
+                List.of(
+                        "\"objectRef\":{\"resource\":\"pods\",\"namespace\":\"default\",\"name\":\"a\"",
+                        "\"username\":\"system:serviceaccount:kube-system:service-account-controller\"");
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(() -> wanted.stream().allMatch(Files.readString(log)::contains));
     }
 
     @Test

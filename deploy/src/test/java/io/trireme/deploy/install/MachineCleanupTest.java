@@ -88,6 +88,7 @@ final class MachineCleanupTest {
     void lastServerDeletesItsStateAndKeepsOtherFiles() throws Exception {
         install(Map.of());
         write(files.logs().resolve("server.log.1"), "");
+        write(files.audit().resolve("a.log"), "");
         var others =
                 List.of(
                         files.agentData().resolve("kubelet/volume"),

@@ -59,6 +59,10 @@ public final class LabelledMetrics implements MetricSource {
             family.child(values).increment();
         }
 
+        public void add(long count, String... values) {
+            family.child(values).add(count);
+        }
+
         private void print(PrometheusText text) {
             text.head(family.name, family.help, "counter");
             family.forEach(

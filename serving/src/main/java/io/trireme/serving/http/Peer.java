@@ -4,27 +4,32 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /** The other end of a connection. */
-record Peer(String address, Optional<X509Certificate> certificate) {
+record Peer(
+        String address,
+        Optional<X509Certificate> certificate,
+        List<X509Certificate> intermediates) {
     /** To be called when the handshake is over. */
     static Peer of(Channel connection) {
-        var tls = connection.pipeline().get(SslHandler.class);
         String address = String.valueOf(connection.remoteAddress()).replaceFirst("^/", "");
-        return new Peer(address, certificate(tls));
+        var chain = chain(connection.pipeline().get(SslHandler.class));
+        return new Peer(
+                address, chain.stream().findFirst(), List.copyOf(chain.stream().skip(1).toList()));
     }
 
-    private static Optional<X509Certificate> certificate(SslHandler tls) {
+    private static List<X509Certificate> chain(SslHandler tls) {
         try {
-            return tls.engine().getSession().getPeerCertificates()[0]
-                            instanceof X509Certificate leaf
-                    ? Optional.of(leaf)
-                    : Optional.empty();
+            return Arrays.stream(tls.engine().getSession().getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
         } catch (SSLPeerUnverifiedException _) {
-            return Optional.empty();
+            return List.of();
         }
     }
 }

@@ -183,7 +183,8 @@ final class RequestAssembly {
                 whole,
                 peer.certificate(),
                 peer.address(),
-                stream.map(RequestStream.class::cast));
+                stream.map(RequestStream.class::cast),
+                peer.intermediates());
     }
 
     /** {@code https://host/path} is how proxies ask; {@code /path} is the rest. */

@@ -9,6 +9,7 @@ import io.trireme.apiserver.KeepAlive;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -58,7 +59,7 @@ final class LoopDeadlineTest {
 
     private Connection connect() {
         var signs = DeadPeerDetection.demand(channel, KeepAlive.DEFAULT);
-        var connection = new Connection(new Peer("a", Optional.empty()), signs, LIMIT);
+        var connection = new Connection(new Peer("a", Optional.empty(), List.of()), signs, LIMIT);
         channel.pipeline().addLast(connection);
         return connection;
     }

@@ -32,8 +32,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
@@ -70,6 +72,28 @@ public final class TestPki {
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private TestPki(String name, TestPki parent, Duration lifetime) {
+        try {
+            keys = newKeys();
+            certificate =
+                    sign(
+                            name,
+                            keys,
+                            parent.certificate.getSubjectX500Principal().getName(),
+                            parent.keys,
+                            true,
+                            KeyPurposeId.anyExtendedKeyUsage,
+                            lifetime);
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** A CA whose certificate this one signs. */
+    public TestPki intermediate(String name, Duration lifetime) {
+        return new TestPki(name, this, lifetime);
     }
 
     public X509Certificate certificate() {
@@ -177,7 +201,11 @@ public final class TestPki {
 
     /** A client's TLS that trusts this CA and shows a certificate, whoever the server asks for. */
     public SSLContext clientTls(Identity identity) {
-        return tls(new KeyManager[] {new Insistent(identity)});
+        return clientTls(identity, List.of());
+    }
+
+    public SSLContext clientTls(Identity identity, List<X509Certificate> intermediates) {
+        return tls(new KeyManager[] {new Insistent(identity, intermediates)});
     }
 
     /** A server's TLS with a certificate for 127.0.0.1 and localhost; trusts clients of this CA. */
@@ -228,7 +256,10 @@ public final class TestPki {
     private static final class Insistent extends X509ExtendedKeyManager {
         private final Identity identity;
 
-        Insistent(Identity identity) {
+        private final List<X509Certificate> intermediates;
+
+        Insistent(Identity identity, List<X509Certificate> intermediates) {
+            this.intermediates = intermediates;
             this.identity = identity;
         }
 
@@ -266,7 +297,8 @@ public final class TestPki {
 
         @Override
         public X509Certificate[] getCertificateChain(String alias) {
-            return new X509Certificate[] {identity.certificate()};
+            return Stream.concat(Stream.of(identity.certificate()), intermediates.stream())
+                    .toArray(X509Certificate[]::new);
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.trireme.api.podsecurity.NamespaceStandards;
 import io.trireme.api.podsecurity.PodStandard;
 import io.trireme.api.podsecurity.Violation;
 import io.trireme.api.text.GoText;
+import io.trireme.apiserver.AuditAnnotations;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.registry.object.Failures;
 
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 public final class PodSecurity implements Admission {
     private static final GroupResource NAMESPACES = new GroupResource("", "namespaces");
     private static final GroupResource PODS = new GroupResource("", "pods");
+    private static final String ANNOTATIONS = "pod-security.kubernetes.io/";
 
     /** Whoever writes these changes nothing of how a pod runs. */
     private static final Set<String> HARMLESS = Set.of("binding", "eviction", "status");
@@ -91,6 +93,9 @@ public final class PodSecurity implements Admission {
                         .or(() -> live.read(NAMESPACES, "", request.namespace()))
                         .map(NamespaceStandards::of)
                         .orElseThrow(() -> Failures.notFound(NAMESPACES, request.namespace()));
+        if (AuditAnnotations.enabled()) {
+            annotate(standards, pod, enforced);
+        }
         if (enforced) {
             var violations = standards.enforce().violations(pod);
             if (!violations.isEmpty()) {
@@ -105,6 +110,25 @@ public final class PodSecurity implements Admission {
         if (!violations.isEmpty()) {
             request.warnings()
                     .add("would violate PodSecurity " + told(standards.warn(), violations));
+        }
+    }
+
+    private static void annotate(NamespaceStandards standards, JsonNode pod, boolean enforced) {
+        if (!standards.errors().isEmpty()) {
+            String errors =
+                    standards.errors().stream()
+                            .map(error -> error.field() + ": " + error.message())
+                            .collect(Collectors.joining(", "));
+            AuditAnnotations.add(ANNOTATIONS + "error", "Failed to parse policy: " + errors);
+        }
+        if (enforced) {
+            AuditAnnotations.add(ANNOTATIONS + "enforce-policy", standards.enforce().toString());
+        }
+        var violations = standards.audit().violations(pod);
+        if (!violations.isEmpty()) {
+            AuditAnnotations.add(
+                    ANNOTATIONS + "audit-violations",
+                    "would violate PodSecurity " + told(standards.audit(), violations));
         }
     }
 

@@ -5,6 +5,7 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.status.FieldError;
 import io.trireme.api.text.GoText;
+import io.trireme.apiserver.AuditAnnotations;
 import io.trireme.apiserver.registry.admission.AdmissionChain;
 import io.trireme.apiserver.registry.admission.AdmissionRequest.Operation;
 import io.trireme.apiserver.registry.object.Clock;
@@ -102,6 +103,9 @@ public final class Creation {
             }
             var created = store(context, resource.view().stored(attempt));
             if (created.isPresent()) {
+                if (generated) {
+                    AuditAnnotations.identify(ObjectMeta.name(attempt), "", "");
+                }
                 return created.get();
             }
             if (!generated || names == NAMES_MAX) {

@@ -54,13 +54,11 @@ final class Authenticator {
      *     reviewed now
      */
     User require(ApiRequest request) throws InterruptedException {
-        var user =
-                request.clientCertificate()
-                        .flatMap(certificate -> certificates.find(certificate, clock.instant()));
+        var user = certificates.find(request, clock.instant());
         if (user.isPresent()) {
             var groups = new ArrayList<>(user.get().groups());
             groups.add(User.AUTHENTICATED);
-            return new User(user.get().name(), "", groups, user.get().extra());
+            return new User(user.get().name(), user.get().uid(), groups, user.get().extra());
         }
         String header = request.headers().first("Authorization").orElse("");
         if (header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {

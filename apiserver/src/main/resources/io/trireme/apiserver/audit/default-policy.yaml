@@ -1,0 +1,52 @@
+# The audit policy of a server without audit-policy-file. The first matching rule applies.
+apiVersion: audit.k8s.io/v1
+kind: Policy
+omitStages: [RequestReceived]
+rules:
+  # Sessions in containers. WebSocket clients open them with GET.
+  - level: Metadata
+    resources:
+      - resources: [pods/exec, pods/attach, pods/portforward]
+  - level: None
+    verbs: [get, list, watch, head, options]
+  # Reviews store nothing.
+  - level: None
+    resources:
+      - group: authentication.k8s.io
+      - group: authorization.k8s.io
+  # Heartbeats, status reports and Events of the cluster's own components.
+  - level: None
+    userGroups: ["system:nodes"]
+    verbs: [update, patch]
+    namespaces: [kube-node-lease]
+  - level: None
+    userGroups: ["system:nodes"]
+    resources:
+      - resources: [nodes/status, pods/status]
+  - level: None
+    users: ["system:kube-controller-manager", "system:kube-scheduler"]
+    verbs: [create, update, patch]
+    resources: &events
+      - resources: [events]
+      - group: events.k8s.io
+  - level: None
+    userGroups: ["system:nodes", "system:serviceaccounts"]
+    verbs: [create, update, patch]
+    resources: *events
+  # Lease renewals of leader elections, unless another user writes a Lease of the control plane.
+  - level: None
+    users: ["system:kube-controller-manager", "system:kube-scheduler"]
+    verbs: [update, patch]
+    resources: &leases
+      - group: coordination.k8s.io
+        resources: [leases]
+  - level: Metadata
+    resources:
+      - group: coordination.k8s.io
+        resources: [leases]
+        resourceNames: [kube-controller-manager, kube-scheduler]
+  - level: None
+    userGroups: ["system:serviceaccounts"]
+    verbs: [update, patch]
+    resources: *leases
+  - level: Metadata
