@@ -50,7 +50,7 @@ public final class TestHost implements AutoCloseable {
         }
     }
 
-    TestHost(String name) throws Exception {
+    public TestHost(String name) throws Exception {
         this.name = name;
         this.namespace = NetworkNamespace.open();
         // Strict reverse path filtering drops every packet that takes an asymmetric route.
@@ -82,7 +82,7 @@ public final class TestHost implements AutoCloseable {
         return addresses.getLast();
     }
 
-    void setAddresses(List<String> addresses) {
+    public void setAddresses(List<String> addresses) {
         this.addresses = List.copyOf(addresses);
     }
 

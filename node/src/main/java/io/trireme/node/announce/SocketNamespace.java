@@ -1,0 +1,17 @@
+package io.trireme.node.announce;
+
+import java.io.IOException;
+
+/** The network namespace in which sockets are created. A socket stays there for good. */
+@FunctionalInterface
+public interface SocketNamespace {
+    SocketNamespace OF_THIS_PROCESS = Creation::run;
+
+    /** A system call that returns a file descriptor. */
+    @FunctionalInterface
+    interface Creation {
+        int run() throws IOException;
+    }
+
+    int create(Creation creation) throws IOException;
+}
