@@ -23,6 +23,19 @@ need() {
   fail "$program is missing ($purpose) and could not be installed; install one of: $*"
 }
 
+# need_stopped PROGRAM "what for": installs the package of that name with its libraries, but does not start its service
+need_stopped() (
+  if command -v "$1" >/dev/null; then return 0; fi
+  policy=/usr/sbin/policy-rc.d
+  if [ "$(id -u)" = 0 ] && [ ! -e "$policy" ]; then
+    trap 'rm -f "$policy"' EXIT
+    printf '#!/bin/sh\nexit 101\n' >"$policy"
+    chmod +x "$policy"
+  fi
+  need "$1" "$2" "$1"
+  if [ -d /run/systemd/system ]; then systemctl disable --quiet "$1"; fi
+)
+
 # For what is not a program on the PATH.
 need_package() {
   echo "trireme: $1 is missing; trying to install it" >&2

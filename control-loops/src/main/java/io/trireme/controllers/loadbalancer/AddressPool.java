@@ -70,7 +70,7 @@ public record AddressPool(List<Span> spans) {
                 network.nth(whole ? last : last.subtract(BigInteger.ONE)));
     }
 
-    boolean holds(String address) {
+    public boolean holds(String address) {
         Optional<IpAddress> found = IpAddress.find(address);
         return found.isPresent() && spans.stream().anyMatch(span -> span.holds(found.get()));
     }

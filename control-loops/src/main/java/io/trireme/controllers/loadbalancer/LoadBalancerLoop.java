@@ -4,11 +4,13 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.LoadBalancerIngress;
 import io.fabric8.kubernetes.api.model.LoadBalancerIngressBuilder;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
+import io.trireme.client.informer.Informer;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.ClusterCaches;
 import io.trireme.controllers.loadbalancer.LoadBalancerProvider.Outcome;
@@ -38,35 +40,54 @@ public final class LoadBalancerLoop {
     private static final String FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
     private static final String TYPE = "LoadBalancer";
 
-    /** Traffic comes with the address as its destination, so nodes may take a short cut to it. */
-    private static final String VIP = "VIP";
-
     /** How long a Service that got nothing waits, unless another gives something back. */
     private static final Duration REFUSED_WAIT = Duration.ofMinutes(1);
 
-    private final ClusterCaches caches;
+    /**
+     * The Services that a loop is responsible for.
+     *
+     * @param loadBalancerClass empty for those without a class
+     */
+    record Scope(
+            Informer<Service> services, Informer<Node> nodes, Optional<String> loadBalancerClass) {
+        boolean isWanted(Service service) {
+            return TYPE.equals(service.getSpec().getType())
+                    && Optional.ofNullable(service.getSpec().getLoadBalancerClass())
+                            .equals(loadBalancerClass)
+                    && service.getMetadata().getDeletionTimestamp() == null;
+        }
+
+        /** Each class has its own, because a loop removes its finalizer from all other Services. */
+        String finalizer() {
+            return loadBalancerClass.orElse(FINALIZER);
+        }
+    }
+
+    private final Scope scope;
     private final LoadBalancerProvider provider;
     private final LeaderTerm term;
     private final ResourceClient<Service> services;
     private final SharedStock<Service> stock;
 
-    private LoadBalancerLoop(ClusterCaches caches, LoadBalancerProvider provider, LeaderTerm term) {
-        this.caches = caches;
+    private LoadBalancerLoop(Scope scope, LoadBalancerProvider provider, LeaderTerm term) {
+        this.scope = scope;
         this.provider = provider;
         this.term = term;
         this.services = term.client().resource(Service.class);
-        this.stock = new SharedStock<>(services, caches.services());
+        this.stock = new SharedStock<>(services, scope.services());
     }
 
     /** The controller with the embedded provider, watching from now on. */
     public static ControlLoop of(ClusterCaches caches, AddressPool pool, MetricRegistry metrics) {
-        return of(caches, new PoolProvider(pool), metrics);
+        return of(
+                new Scope(caches.services(), caches.nodes(), Optional.empty()),
+                new PoolProvider(pool),
+                metrics);
     }
 
-    static ControlLoop of(
-            ClusterCaches caches, LoadBalancerProvider provider, MetricRegistry metrics) {
+    static ControlLoop of(Scope scope, LoadBalancerProvider provider, MetricRegistry metrics) {
         WorkQueue<ObjectKey> queue = QueueLoop.queue(NAME, metrics);
-        caches.services()
+        scope.services()
                 .addHandler(
                         Handlers.of(
                                 one -> queue.add(ObjectKey.of(one)),
@@ -74,37 +95,53 @@ public final class LoadBalancerLoop {
                                     queue.add(ObjectKey.of(after));
                                     if (!PoolPlan.addresses(after)
                                             .containsAll(PoolPlan.addresses(before))) {
-                                        wakeWaiting(caches, queue);
+                                        wakeWaiting(scope, queue);
                                     }
                                 },
                                 gone -> {
                                     if (!PoolPlan.addresses(gone).isEmpty()) {
-                                        wakeWaiting(caches, queue);
+                                        wakeWaiting(scope, queue);
                                     }
                                 }));
+        // The pool's provider ignores nodes, and a check of all Services takes quadratic time.
+        if (!(provider instanceof PoolProvider)) {
+            followNodes(scope, queue);
+        }
         return QueueLoop.of(
                 NAME,
                 COMPONENT,
                 1,
                 queue,
-                term -> new LoadBalancerLoop(caches, provider, term)::reconcile);
+                term -> new LoadBalancerLoop(scope, provider, term)::reconcile);
     }
 
-    private static void wakeWaiting(ClusterCaches caches, WorkQueue<ObjectKey> queue) {
-        caches.services().list().stream()
-                .filter(one -> isWanted(one) && PoolPlan.addresses(one).isEmpty())
+    private static void followNodes(Scope scope, WorkQueue<ObjectKey> queue) {
+        Runnable wakeAll =
+                () ->
+                        scope.services().list().stream()
+                                .filter(scope::isWanted)
+                                .forEach(one -> queue.add(ObjectKey.of(one)));
+        scope.nodes()
+                .addHandler(
+                        Handlers.of(
+                                _ -> wakeAll.run(),
+                                (before, after) -> {
+                                    if (!BalancedNodes.addresses(before)
+                                            .equals(BalancedNodes.addresses(after))) {
+                                        wakeAll.run();
+                                    }
+                                },
+                                _ -> wakeAll.run()));
+    }
+
+    private static void wakeWaiting(Scope scope, WorkQueue<ObjectKey> queue) {
+        scope.services().list().stream()
+                .filter(one -> scope.isWanted(one) && PoolPlan.addresses(one).isEmpty())
                 .forEach(one -> queue.add(ObjectKey.of(one)));
     }
 
-    /** A Service with a class is another implementation's. */
-    private static boolean isWanted(Service service) {
-        return TYPE.equals(service.getSpec().getType())
-                && service.getSpec().getLoadBalancerClass() == null
-                && service.getMetadata().getDeletionTimestamp() == null;
-    }
-
-    private static boolean hasFinalizer(Service service) {
-        return Finalizers.has(service, FINALIZER);
+    private boolean hasFinalizer(Service service) {
+        return Finalizers.has(service, scope.finalizer());
     }
 
     private Optional<Duration> reconcile(ObjectKey key) throws InterruptedException {
@@ -119,11 +156,12 @@ public final class LoadBalancerLoop {
         if (service.isEmpty()) {
             return Optional.empty();
         }
-        if (!isWanted(service.get())) {
+        if (!scope.isWanted(service.get())) {
             remove(service.get());
             return Optional.empty();
         }
-        List<Service> all = caches.services().list();
+        provider.useNodes(scope.nodes().list().stream().filter(BalancedNodes::includes).toList());
+        List<Service> all = scope.services().list();
         return hasFinalizer(service.get()) && provider.isEnsured(service.get(), all)
                 ? Optional.empty()
                 : ensure(service.get(), all);
@@ -131,7 +169,7 @@ public final class LoadBalancerLoop {
 
     /** A Service that is to have a load balancer, or that may have one it is to lose. */
     private Optional<Service> findConcerned(ObjectKey key) {
-        return caches.services().find(key).filter(one -> isWanted(one) || hasFinalizer(one));
+        return scope.services().find(key).filter(one -> scope.isWanted(one) || hasFinalizer(one));
     }
 
     private Optional<Duration> ensure(Service service, List<Service> all)
@@ -140,7 +178,7 @@ public final class LoadBalancerLoop {
         // Before there is anything to clean up, or a crash could leave it behind.
         Service guarded =
                 hasFinalizer(service) ? service : stock.write(() -> patchFinalizer(service, true));
-        if (caches.nodes().list().stream().noneMatch(NodeStates::ready)) {
+        if (scope.nodes().list().stream().noneMatch(NodeStates::ready)) {
             term.events()
                     .warning(
                             service,
@@ -183,19 +221,19 @@ public final class LoadBalancerLoop {
         metadata.put(
                 "finalizers",
                 present
-                        ? Finalizers.with(service, FINALIZER)
-                        : Finalizers.without(service, FINALIZER));
+                        ? Finalizers.with(service, scope.finalizer())
+                        : Finalizers.without(service, scope.finalizer()));
         return services.patch(ObjectKey.of(service), PatchType.MERGE, Map.of("metadata", metadata));
     }
 
-    private static Service reachedAt(Service service, List<String> addresses) {
+    private Service reachedAt(Service service, List<String> addresses) {
         List<LoadBalancerIngress> ingress =
                 addresses.stream()
                         .map(
                                 ip ->
                                         new LoadBalancerIngressBuilder()
                                                 .withIp(ip)
-                                                .withIpMode(VIP)
+                                                .withIpMode(provider.isProxy() ? "Proxy" : "VIP")
                                                 .build())
                         .toList();
         return new ServiceBuilder(service)

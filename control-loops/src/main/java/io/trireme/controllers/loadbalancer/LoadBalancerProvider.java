@@ -1,34 +1,50 @@
 package io.trireme.controllers.loadbalancer;
 
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 
 import java.util.List;
 
 /**
- * What brings traffic from outside the cluster to Services. One thread calls it, only while this
- * process leads. It keeps no state that a new leader would miss: what a Service has is in its
- * status.
+ * A load balancer that brings traffic from outside the cluster to Services. One thread calls it.
+ * The process may stop after any call, so a Service's status and the load balancer itself are the
+ * only state. After an unchecked exception the Service is retried with a backoff.
  */
 public interface LoadBalancerProvider {
-    /** What came of it. */
+    /** The result of {@link #ensure}. */
     sealed interface Outcome {
-        /** The Service is reached at these addresses, the usual one first. */
+        /** The Service is reached at these IP addresses, the primary one first. */
         record Balanced(List<String> addresses) implements Outcome {}
 
-        /** It can't be served as things are; the sentence, without a full stop, says why. */
+        /** The Service cannot be served. The reason, without a full stop, becomes an Event. */
         record Refused(String why) implements Outcome {}
     }
 
     /**
-     * Whether a Service has what {@link #ensure} would give it. Cheap; asks nobody.
+     * Whether a Service has what {@link #ensure} would give it. It is called often, and must be
+     * cheap.
      *
-     * @param services all of the cluster with what they have, this one among them
+     * @param services all Services of the cluster, including this one
      */
     boolean isEnsured(Service service, List<Service> services);
 
-    /** Gives a Service what it asks for. Calling it again changes nothing. */
+    /** Creates or updates a Service's load balancer. Calling it again changes nothing. */
     Outcome ensure(Service service, List<Service> services) throws InterruptedException;
 
-    /** Takes away what a Service has; nothing there is fine. */
+    /** Deletes a Service's load balancer, if there is one. */
     void remove(Service service) throws InterruptedException;
+
+    /**
+     * Sets the nodes that may get traffic. It is called before each {@link #isEnsured}, and all
+     * Services are checked again when a node's addresses or exclusion change.
+     */
+    default void useNodes(List<Node> nodes) {}
+
+    /**
+     * Whether traffic reaches the nodes at their node ports ({@code ipMode: Proxy}), and not with
+     * the load balancer's address as its destination ({@code VIP}).
+     */
+    default boolean isProxy() {
+        return false;
+    }
 }

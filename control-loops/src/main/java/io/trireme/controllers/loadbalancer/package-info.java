@@ -1,8 +1,8 @@
 /**
- * The service load balancer controller: assigns an external address to each Service of type
- * LoadBalancer. The finalizer {@code service.kubernetes.io/load-balancer-cleanup} keeps the address
- * assigned until the Service is deleted. A {@link LoadBalancerProvider} supplies the addresses; the
- * built-in one allocates them from a configured {@link AddressPool}. Routing their traffic to the
- * cluster (ARP, BGP, static routes) is left to the network.
+ * The service load balancer controller. It keeps each Service of type LoadBalancer in step with a
+ * {@link LoadBalancerProvider}, and guards it with a finalizer until the provider has cleaned up.
+ * The servers run it for Services without a class, with a provider that allocates from an {@link
+ * AddressPool}; the agents announce those addresses. {@link LoadBalancerController} runs it in
+ * another process for one class, with a provider such as {@link HaproxyProvider}.
  */
 package io.trireme.controllers.loadbalancer;
