@@ -90,7 +90,7 @@ jvm_options() {
   local aot=$2 common=()
   if [ -n "${TRIREME_LOG_FILE:-}" ]; then
     common+=("-Dtrireme.log.file=$TRIREME_LOG_FILE" -Dlogback.configurationFile=logback-file.xml)
-  elif [ "$1" = server ] || [ "$1" = agent ] || [ "$1" = hollow-nodes ] || [ "$1" = balancer ]; then
+  elif [ "$1" = server ] || [ "$1" = agent ] || [ "$1" = hollow-nodes ] || [ "$1" = balancer ] || [ "$1" = haproxy ]; then
     local format=console
     [ "${TRIREME_LOG_FORMAT:-}" != json ] || format=json
     common+=("-Dlogback.configurationFile=logback-$format.xml")

@@ -45,6 +45,7 @@ lay_out() {
   install -m 644 "$root/LICENSE" "$root/README.md" "$tree/"
   install -m 644 "$root"/deploy/three-nodes/*.{service,timer} "$tree/share/systemd/"
   install -m 644 "$root"/deploy/{three-nodes,examples}/*.yaml "$root"/deploy/three-nodes/*.json "$tree/share/examples/"
+  install -m 755 "$root/deploy/examples/outside-client.sh" "$tree/share/examples/"
 }
 
 add_manual() {

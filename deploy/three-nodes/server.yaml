@@ -51,6 +51,10 @@ members:
 api-bind: 0.0.0.0:6443
 api-advertise: 192.0.2.11:6443
 
+# An unused address of the servers' subnet, which one ready server holds for the API. Must be equal on all servers.
+# The server then needs two capabilities (docs/load-balancers.md).
+# api-virtual-ip: 192.0.2.10
+
 # The API server's connection limit. Each node uses one or two connections, and each connection takes up to 40 KiB
 # of heap. Excess connections are closed at once and counted (trireme_apiserver_connections_refused_total). Size it
 # so that a single server can serve all nodes, and keep the unit's LimitNOFILE higher.
@@ -125,7 +129,7 @@ etcd-bind: 127.0.0.1:2379
 # service-cidr: 10.0.0.0/24
 
 # The addresses for Services of type LoadBalancer: networks (without their first and last address) and ranges.
-# Your network must route these addresses to the nodes. Must be equal on all servers.
+# The agents announce them on the local network. Must be equal on all servers.
 # Without this key such Services are left to another controller, as are those with a loadBalancerClass.
 # load-balancer-pool: [192.0.2.64/26, 192.0.2.200-192.0.2.220, "2001:db8:1::/112"]
 

@@ -45,6 +45,8 @@ import io.trireme.deploy.status.EtcdMetrics;
 import io.trireme.deploy.status.StatusRoutes;
 import io.trireme.deploy.status.StoreReadiness;
 import io.trireme.deploy.status.VersionMetrics;
+import io.trireme.deploy.virtualip.ApiVirtualIp;
+import io.trireme.deploy.virtualip.PoolRoute;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.etcd.EtcdConfig;
 import io.trireme.store.etcd.EtcdLimits;
@@ -159,6 +161,9 @@ public final class ControlPlane implements AutoCloseable {
         var system = new CompletableFuture<ApiClient>();
         var joins =
                 new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);
+        var pool = new PoolRoute(config);
+        // Before the API server, so that it closes after the clients have been sent away.
+        var virtualIp = parts.add(ApiVirtualIp.open(config, random, metrics));
         var api =
                 parts.add(
                         ApiServer.open(
@@ -178,7 +183,8 @@ public final class ControlPlane implements AutoCloseable {
                                                 Map.of(
                                                         "trireme",
                                                         joins.before(
-                                                                monitoring.before(ownRoutes)))),
+                                                                monitoring.before(
+                                                                        pool.before(ownRoutes))))),
                                         metrics,
                                         sources,
                                         clock,
@@ -192,6 +198,7 @@ public final class ControlPlane implements AutoCloseable {
 
         certificates.onChange(config.apiCertificate(), api::reloadTls);
         parts.add(certificates).start();
+        virtualIp.holdWhile(api::ready);
 
         var leases = new ElectedLeases(resources.reader());
         parts.add(

@@ -5,6 +5,7 @@ import io.trireme.deploy.command.BalancerCommand;
 import io.trireme.deploy.command.CertificatesCommand;
 import io.trireme.deploy.command.DownCommand;
 import io.trireme.deploy.command.ExplainCommand;
+import io.trireme.deploy.command.HaproxyCommand;
 import io.trireme.deploy.command.HollowNodesCommand;
 import io.trireme.deploy.command.ImageCommand;
 import io.trireme.deploy.command.InitCommand;
@@ -60,6 +61,7 @@ import java.nio.file.Path;
             TokenCommand.class,
             HollowNodesCommand.class,
             BalancerCommand.class,
+            HaproxyCommand.class,
             RelayCommand.class,
             CommandLine.HelpCommand.class
         },

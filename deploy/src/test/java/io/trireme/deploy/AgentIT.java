@@ -43,6 +43,7 @@ import io.trireme.node.kubelet.eviction.EvictionConfig;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.Sysctls;
 import io.trireme.node.kubelet.shutdown.ShutdownConfig;
+import io.trireme.node.loadbalancer.AnnouncedPool;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -215,6 +216,7 @@ final class AgentIT {
                     List.of(Service.class, EndpointSlice.class, Node.class, ServiceCIDR.class)) {
                 agent.context().client().resource(type).list("", ListOptions.ALL);
             }
+            assertEquals(List.of(), AnnouncedPool.fetch(agent.context().client()).spans());
             assertEquals("10.0.0.10\n", Files.readString(data.resolve("agent/cluster-dns")));
             assertEquals(
                     PosixFilePermissions.fromString("rw-------"),

@@ -41,6 +41,16 @@ final class ArchitectureTest {
                     .resideInAnyPackage("java.io..", "java.net..", "io.trireme.client..");
 
     @ArchTest
+    static final ArchRule electionIsPure =
+            noClasses()
+                    .that()
+                    .haveNameMatching(".*\\.announce\\.(Election|Frames)(\\$.*)?")
+                    .should()
+                    .dependOnClassesThat()
+                    .haveNameMatching(
+                            "java\\.(time|lang\\.(System|Thread|foreign)|util\\.(concurrent|random)).*");
+
+    @ArchTest
     static final ArchRule kubeletPlansArePure =
             noClasses()
                     .that()
@@ -61,7 +71,7 @@ final class ArchitectureTest {
     /** Only the agent knows all parts. The pod network is not listed: the proxy reads its types. */
     @ArchTest
     static final ArchRule partsAreIndependent =
-            slices().matching("io.trireme.node.(kubelet|proxy|dns|hollow)..")
+            slices().matching("io.trireme.node.(kubelet|proxy|loadbalancer|dns|hollow)..")
                     .should()
                     .notDependOnEachOther();
 }

@@ -12,6 +12,7 @@ public record AddressPlan(ClusterLayout layout) {
     public static final String GATEWAY = "172.30.0.1";
     public static final String POD_RANGE = "10.244.0.0/16";
     public static final String SERVICE_RANGE = "10.96.0.0/16";
+    public static final String LOAD_BALANCER_RANGE = "203.0.113.0/24";
     public static final String API_SERVICE = "10.96.0.1";
     public static final String DNS_SERVICE = "10.96.0.10";
 

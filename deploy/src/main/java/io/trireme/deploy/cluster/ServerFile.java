@@ -30,7 +30,7 @@ final class ServerFile {
     private static final String REAL_NETWORK =
             """
             # Reserved for documentation (RFC 5737), so it hides no real network.
-            load-balancer-pool: 203.0.113.0/24
+            load-balancer-pool: %4$s
             service-cidr: %1$s
             cluster-cidr: %2$s
             allowed-destinations: [%3$s, %2$s]
@@ -39,7 +39,8 @@ final class ServerFile {
                     .formatted(
                             AddressPlan.SERVICE_RANGE,
                             AddressPlan.POD_RANGE,
-                            AddressPlan.MACHINE_RANGE);
+                            AddressPlan.MACHINE_RANGE,
+                            AddressPlan.LOAD_BALANCER_RANGE);
 
     /** The keys that follow from the cluster's layout. All others belong to the user. */
     static final List<String> OWN_KEYS =

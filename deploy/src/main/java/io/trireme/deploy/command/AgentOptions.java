@@ -158,7 +158,7 @@ final class AgentOptions {
             names = "--disable",
             split = ",",
             paramLabel = "PART",
-            description = "parts not to run: kubelet, network, proxy, dns")
+            description = "parts not to run: kubelet, network, proxy, load-balancer, dns")
     private List<String> disabled = List.of();
 
     @Mixin private KubeletPolicyOptions policy;
@@ -287,9 +287,14 @@ final class AgentOptions {
 
     private static AgentConfig.Part part(String name) {
         return Stream.of(AgentConfig.Part.values())
-                .filter(part -> part.name().equalsIgnoreCase(name))
+                .filter(part -> part.name().replace('_', '-').equalsIgnoreCase(name))
                 .findFirst()
-                .orElseThrow(() -> invalid("--disable", name, "kubelet, network, proxy or dns"));
+                .orElseThrow(
+                        () ->
+                                invalid(
+                                        "--disable",
+                                        name,
+                                        "kubelet, network, proxy, load-balancer or dns"));
     }
 
     static ConfigException invalid(String option, String value, String expected) {

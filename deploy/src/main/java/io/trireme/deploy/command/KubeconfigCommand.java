@@ -3,6 +3,7 @@ package io.trireme.deploy.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.KubeconfigText;
 import io.trireme.deploy.pki.CertificateAuthority.Subject;
 import io.trireme.deploy.pki.UserCertificate;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Prints a kubeconfig. */
@@ -61,7 +63,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
             names = "--server",
             paramLabel = "ADDRESS",
             description =
-                    "the address in the kubeconfig, such as a load balancer's (default: this server's)")
+                    "the address in the kubeconfig, such as a load balancer's (default: the virtual IP, or this server's)")
     private String server;
 
     @Mixin private RunningCluster cluster;
@@ -101,8 +103,12 @@ public final class KubeconfigCommand implements Callable<Integer> {
         if (server != null) {
             return JoinCommand.parseAddress(server);
         }
-        return cluster.server().isPresent()
-                ? endpoint.advertised().getFirst()
-                : cluster.local().layout().balancer();
+        Optional<ServerConfig> config = cluster.server();
+        if (config.isEmpty()) {
+            return cluster.local().layout().balancer();
+        }
+        return config.get().virtualIp().ip().isPresent()
+                ? config.get().apiForClients()
+                : endpoint.advertised().getFirst();
     }
 }

@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.VirtualIpSettings;
 import io.trireme.deploy.install.MachineAddress;
 import io.trireme.deploy.install.MachineSpec;
 
@@ -36,6 +37,13 @@ final class MachineOptions {
     private List<String> names = List.of();
 
     @Option(
+            names = "--virtual-ip",
+            paramLabel = "IP",
+            description =
+                    "an unused address of the servers' subnet, which one ready server holds for the API; servers that join later inherit it")
+    private String virtualIp;
+
+    @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
             description = "a key of server.yaml; separate a list's items with commas")
@@ -51,9 +59,13 @@ final class MachineOptions {
     private boolean noAgent;
 
     MachineSpec spec(boolean server) throws IOException {
-        if (!server && (noAgent || !names.isEmpty() || !settings.isEmpty())) {
+        var keys = new TreeMap<>(settings);
+        if (virtualIp != null) {
+            keys.put(VirtualIpSettings.KEY, virtualIp);
+        }
+        if (!server && (noAgent || !names.isEmpty() || !keys.isEmpty())) {
             throw new ConfigException(
-                    "--no-agent, --tls-san and --set are for servers, not for --agent-only");
+                    "--no-agent, --tls-san, --virtual-ip and --set are for servers, not for --agent-only");
         }
         if (noAgent && !agentArguments.isEmpty()) {
             throw new ConfigException("pass --no-agent or --agent-arg, not both");
@@ -64,7 +76,7 @@ final class MachineOptions {
                 server,
                 !noAgent,
                 names,
-                new TreeMap<>(settings),
+                keys,
                 agentArguments);
     }
 }

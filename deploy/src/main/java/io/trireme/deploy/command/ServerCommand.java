@@ -11,6 +11,7 @@ import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.CertificateCheck;
 import io.trireme.deploy.pki.RequestSigner;
+import io.trireme.deploy.virtualip.ApiVirtualIp;
 import io.trireme.store.etcd.EtcdStartException;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.DiskFullException;
@@ -83,6 +84,7 @@ public final class ServerCommand implements Callable<Integer> {
         for (var shown : config.certificates()) {
             CertificateCheck.require(shown.authority(), shown.certificate(), shown.key(), now);
         }
+        ApiVirtualIp.certify(config, now);
         var _ = TokenSigning.of(config);
         var _ = RequestSigner.find(config.pkiDir(), now);
         if (config.etcd().isPresent()) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.StandardProtocolFamily;
 import java.nio.file.Files;
@@ -42,7 +43,10 @@ public final class DefaultRoute {
             var card = device.isEmpty() ? null : NetworkInterface.getByName(device.get());
             return card == null
                     ? Optional.empty()
-                    : card.inetAddresses()
+                    : card.getInterfaceAddresses().stream()
+                            // A virtual IP has no subnet, and is not this machine's for good.
+                            .sorted(Comparator.comparing(DefaultRoute::hasNoSubnet))
+                            .map(InterfaceAddress::getAddress)
                             .filter(
                                     v4
                                             ? Inet4Address.class::isInstance
@@ -87,6 +91,10 @@ public final class DefaultRoute {
                                                 line[9],
                                                 Long.parseLong(line[8], 16),
                                                 Long.parseLong(line[5], 16))));
+    }
+
+    private static boolean hasNoSubnet(InterfaceAddress own) {
+        return own.getNetworkPrefixLength() == own.getAddress().getAddress().length * 8;
     }
 
     private static Stream<String[]> columns(Stream<String> lines) {

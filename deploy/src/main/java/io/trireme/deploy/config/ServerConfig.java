@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  * @param space how much the store may take and how much history it keeps
  * @param backups where and how often the server takes backups
  * @param network addresses that the controllers may hand out
+ * @param virtualIp the address that one ready server holds for the API
  * @param allowPrivileged whether pods may have privileged containers
  * @param features feature gates that are on
  * @param outgoing whom the API server may call
@@ -65,6 +66,7 @@ public record ServerConfig(
         TokenSettings tokens,
         String serviceCidr,
         NetworkConfig network,
+        VirtualIpSettings virtualIp,
         boolean allowPrivileged,
         Set<FeatureGate> features,
         LeaseTimes leases,
@@ -128,6 +130,10 @@ public record ServerConfig(
         }
         etcd.ifPresent(door -> door.requireKnown(members.keySet()));
         requireServiceRanges(serviceCidr);
+        virtualIp.requireUsable(
+                apiBind,
+                Stream.concat(members.values().stream(), Stream.of(apiAdvertise)),
+                network);
     }
 
     /** With the built-in scheduler and its default profile. */
@@ -171,6 +177,7 @@ public record ServerConfig(
                 tokens,
                 serviceCidr,
                 network,
+                VirtualIpSettings.NONE,
                 allowPrivileged,
                 features,
                 leases,
@@ -250,6 +257,7 @@ public record ServerConfig(
                         TokenSettings.load(settings),
                         serviceCidr,
                         NetworkSettings.load(settings, List.of(serviceCidr.split(",", -1))),
+                        VirtualIpSettings.load(settings),
                         settings.flag("allow-privileged", true),
                         FeatureGates.load(settings),
                         new LeaseTimes(
@@ -268,6 +276,14 @@ public record ServerConfig(
         return config;
     }
 
+    /** The address for kubeconfigs: the virtual IP if there is one, or else this server's. */
+    public HostPort apiForClients() {
+        return virtualIp
+                .findText()
+                .map(ip -> new HostPort(ip, apiBind.port()))
+                .orElse(apiAdvertise);
+    }
+
     /** The address at which a command on this machine reaches the API server. */
     public HostPort ownApi() {
         return apiBind.isEverywhere() ? new HostPort(raftBind().host(), apiBind.port()) : apiBind;
@@ -281,7 +297,7 @@ public record ServerConfig(
         var range = IpRange.find(serviceCidr.split(",", 2)[0].strip()).orElseThrow();
         Stream<String> own =
                 Stream.concat(
-                                Stream.of(raftBind(), apiAdvertise, apiBind),
+                                Stream.of(raftBind(), apiAdvertise, apiForClients(), apiBind),
                                 etcd.map(EtcdDoor::bind).stream())
                         .filter(address -> !address.isEverywhere())
                         .map(HostPort::host);

@@ -71,7 +71,7 @@ public final class Init {
                     "the join roles",
                     () ->
                             JoinObjects.ensure(
-                                    admin.api(), server.apiAdvertise(), server.clientCa()));
+                                    admin.api(), server.apiForClients(), server.clientCa()));
             var tokens = new ClusterTokens(admin.api(), server.pkiDir());
             Optional<Instant> expiration = tokenLifetime.map(machine.now()::plus);
             if (spec.agent()) {

@@ -157,6 +157,7 @@ public final class Machine implements AutoCloseable {
         if (server.isPresent() && !services.isRunning(Service.SERVER)) {
             checks.checkFiles(server.get());
             checks.checkPorts(server.get());
+            server.get().virtualIp().address().ifPresent(checks::checkVirtualIp);
             checks.checkFsync(server.get().dataDir());
         }
         if (agent.isPresent() && !services.isRunning(Service.AGENT)) {
@@ -179,7 +180,10 @@ public final class Machine implements AutoCloseable {
                         .toList();
         var names =
                 Stream.of(
-                                List.of(spec.address(), config.apiAdvertise().host()),
+                                List.of(
+                                        spec.address(),
+                                        config.apiAdvertise().host(),
+                                        config.apiForClients().host()),
                                 serviceAddresses,
                                 spec.names(),
                                 sharedNames)
@@ -215,11 +219,20 @@ public final class Machine implements AutoCloseable {
     void awaitServer(ServerConfig server, JoinClient admin)
             throws IOException, InterruptedException {
         waiter.until("the server to be ready", admin::requireReady);
+        if (server.virtualIp().ip().isPresent()) {
+            try (var viaVirtualIp =
+                    JoinClient.asAdmin(
+                            List.of(JoinClient.url(server.apiForClients())), server.pkiDir())) {
+                waiter.until(
+                        "a server to hold the virtual IP, which no other machine may use",
+                        viaVirtualIp::requireReady);
+            }
+        }
         if (!Files.exists(files.adminKubeconfig())) {
             var client = ClusterPki.admin(server.pkiDir());
             var kubeconfig =
                     new KubeconfigText(
-                            "https://" + server.apiAdvertise(), Files.readAllBytes(client.ca()));
+                            "https://" + server.apiForClients(), Files.readAllBytes(client.ca()));
             MachineFiles.write(
                     files.adminKubeconfig(),
                     kubeconfig.withCertificate(

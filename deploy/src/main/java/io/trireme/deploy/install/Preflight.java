@@ -3,10 +3,12 @@ package io.trireme.deploy.install;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.virtualip.ApiVirtualIp;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.NodeMachine;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -69,6 +71,14 @@ final class Preflight {
         checkPort(server.apiBind(), "the API server");
         checkPort(server.raftBind(), "Raft");
         server.etcd().ifPresent(etcd -> checkPort(etcd.bind(), "the etcd API"));
+    }
+
+    void checkVirtualIp(InetAddress address) {
+        try {
+            String _ = ApiVirtualIp.requireDevice(address);
+        } catch (IOException e) {
+            failures.add(e.getMessage());
+        }
     }
 
     void checkPort(HostPort address, String user) {

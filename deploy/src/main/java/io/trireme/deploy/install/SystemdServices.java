@@ -1,6 +1,7 @@
 package io.trireme.deploy.install;
 
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.VirtualIpSettings;
 import io.trireme.node.linux.Commands;
 
 import java.io.IOException;
@@ -15,6 +16,13 @@ import java.util.stream.Stream;
 final class SystemdServices implements Services {
     private static final String USER = "trireme";
     private static final String MARK = "# Installed by `trireme init` or `trireme join`.\n";
+    private static final String VIRTUAL_IP_DROP_IN =
+            """
+            [Service]
+            CapabilityBoundingSet=CAP_NET_ADMIN CAP_NET_RAW
+            AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW
+            RestrictAddressFamilies=AF_NETLINK AF_PACKET
+            """;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final MachineFiles files;
@@ -35,6 +43,7 @@ final class SystemdServices implements Services {
         installUnit(service);
         if (service == Service.SERVER) {
             giveFilesToUser();
+            allowVirtualIp();
         }
         run("systemctl", "daemon-reload");
         run("systemctl", "enable", "--now", service.unit());
@@ -74,6 +83,21 @@ final class SystemdServices implements Services {
                 ownUnit(service), PosixFilePermissions.fromString("rw-r--r--"));
     }
 
+    /** The server's unit has no capabilities. It gets two if it needs them. */
+    private void allowVirtualIp() throws IOException {
+        if (Files.readAllLines(files.serverConfig()).stream()
+                .anyMatch(line -> line.startsWith(VirtualIpSettings.KEY + ":"))) {
+            Files.createDirectories(virtualIpDropIn().getParent());
+            MachineFiles.write(virtualIpDropIn(), MARK + VIRTUAL_IP_DROP_IN);
+            Files.setPosixFilePermissions(
+                    virtualIpDropIn(), PosixFilePermissions.fromString("rw-r--r--"));
+        }
+    }
+
+    private Path virtualIpDropIn() {
+        return Path.of(ownUnit(Service.SERVER) + ".d", "trireme-virtual-ip.conf");
+    }
+
     private void giveFilesToUser() throws IOException, InterruptedException {
         if (!succeeds("id", "--user", USER)) {
             run(
@@ -108,6 +132,9 @@ final class SystemdServices implements Services {
             return;
         }
         run("systemctl", "disable", "--now", service.unit());
+        if (service == Service.SERVER && Files.deleteIfExists(virtualIpDropIn())) {
+            MachineFiles.deleteIfEmpty(virtualIpDropIn().getParent());
+        }
         if (Files.exists(ownUnit(service)) && Files.readString(ownUnit(service)).startsWith(MARK)) {
             Files.delete(ownUnit(service));
             run("systemctl", "daemon-reload");

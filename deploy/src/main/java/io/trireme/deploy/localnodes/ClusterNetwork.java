@@ -1,6 +1,7 @@
 package io.trireme.deploy.localnodes;
 
 import static io.trireme.deploy.cluster.AddressPlan.GATEWAY;
+import static io.trireme.deploy.cluster.AddressPlan.LOAD_BALANCER_RANGE;
 import static io.trireme.deploy.cluster.AddressPlan.POD_RANGE;
 import static io.trireme.deploy.cluster.AddressPlan.SERVICE_RANGE;
 
@@ -17,7 +18,8 @@ import java.util.List;
  * is the nodes' default gateway.
  *
  * <p>The whole pod range is routed onto the bridge, and each node answers ARP requests for its own
- * pods (proxy ARP). So nothing here has to follow which node has which range.
+ * pods (proxy ARP). So nothing here has to follow which node has which range. The load balancer
+ * pool is routed there too, and the agents answer for it.
  */
 record ClusterNetwork(Namespaces namespaces, AddressPlan addresses) {
     /** The DNS forwarder of slirp4netns. */
@@ -41,6 +43,7 @@ record ClusterNetwork(Namespaces namespaces, AddressPlan addresses) {
         }
         commands.append("link set %s up\n".formatted(BRIDGE));
         commands.append("route replace %s dev %s\n".formatted(POD_RANGE, BRIDGE));
+        commands.append("route replace %s dev %s\n".formatted(LOAD_BALANCER_RANGE, BRIDGE));
         // Packets for a Service that does not exist must not leave through the uplink.
         commands.append("route replace unreachable " + SERVICE_RANGE);
         namespaces.ip(commands.toString());

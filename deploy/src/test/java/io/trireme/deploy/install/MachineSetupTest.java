@@ -86,6 +86,35 @@ final class MachineSetupTest {
     }
 
     @Test
+    void virtualIpIsCertifiedUsedByClientsAndSharedWithJoiningServers() throws IOException {
+        var config = first("192.0.2.11", "192.0.2.0/24", Map.of("api-virtual-ip", "192.0.2.10"));
+
+        assertEquals(new HostPort("192.0.2.10", 6443), config.apiForClients());
+        assertEquals(new HostPort("192.0.2.11", 6443), config.apiAdvertise());
+        assertTrue(config.certificateAddresses().contains("192.0.2.10"));
+        assertEquals("192.0.2.10", config.backups().clusterSettings().get("api-virtual-ip"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "192.0.2.10/24, etcd-bind, 127.0.0.1:2379, without a port or prefix length",
+        "127.0.0.2, etcd-bind, 127.0.0.1:2379, must be an IP address of the servers' subnet",
+        "192.0.2.11, etcd-bind, 127.0.0.1:2379, is a server's own address",
+        "192.0.2.10, load-balancer-pool, 192.0.2.0/28, must be outside load-balancer-pool",
+        "192.0.2.10, api-bind, 192.0.2.11:6443, api-bind must be 0.0.0.0:6443",
+        "2001:db8::10, api-bind, 0.0.0.0:6443, api-bind must be [::]:6443"
+    })
+    void unusableVirtualIpIsRejected(String address, String key, String value, String message) {
+        assertRejected(
+                message,
+                () ->
+                        first(
+                                "192.0.2.11",
+                                "192.0.2.0/24",
+                                Map.of("api-virtual-ip", address, key, value)));
+    }
+
+    @Test
     void wrongSettingsAreNamed() {
         assertRejected(
                 "--set cluster-cidr=RANGE", () -> first("10.244.1.5", "10.244.1.0/24", Map.of()));

@@ -53,6 +53,23 @@ final class SystemdServicesTest {
     }
 
     @Test
+    void serverGetsCapabilitiesOnlyForAVirtualIp() throws Exception {
+        var services = new SystemdServices(files, Path.of("./.."), fake);
+        Path dropIns = root.resolve("etc/systemd/system/trireme-server.service.d");
+        services.start(Service.SERVER);
+        assertFalse(Files.exists(dropIns));
+
+        Files.writeString(files.serverConfig(), "api-virtual-ip: 192.0.2.10\n");
+        services.start(Service.SERVER);
+        assertTrue(
+                Files.readAllLines(dropIns.resolve("trireme-virtual-ip.conf"))
+                        .contains("AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW"));
+
+        services.remove(Service.SERVER);
+        assertFalse(Files.exists(dropIns));
+    }
+
+    @Test
     void serverGetsItsUserAndUnitAndLosesTheUnitAgain() throws Exception {
         var services = new SystemdServices(files, Path.of("./.."), fake);
         Path unit = root.resolve("etc/systemd/system/trireme-server.service");

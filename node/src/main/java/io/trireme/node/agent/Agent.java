@@ -23,6 +23,7 @@ import io.trireme.node.kubelet.server.KubeletServer;
 import io.trireme.node.kubelet.server.KubeletServerConfig;
 import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
+import io.trireme.node.loadbalancer.ServiceAnnouncer;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
 import io.trireme.node.proxy.ServiceProxy;
@@ -131,7 +132,10 @@ public final class Agent implements AutoCloseable {
                             node));
         }
         if (config.runs(AgentConfig.Part.PROXY)) {
-            add(ServiceProxy.open(node));
+            var proxy = add(ServiceProxy.open(node));
+            if (config.runs(AgentConfig.Part.LOAD_BALANCER)) {
+                add(ServiceAnnouncer.open(node, proxy::isForwarding));
+            }
         }
         if (config.runs(AgentConfig.Part.DNS)) {
             var dns = config.dns();

@@ -38,6 +38,7 @@ public record AgentConfig(
         KUBELET,
         NETWORK,
         PROXY,
+        LOAD_BALANCER,
         DNS
     }
 
@@ -97,7 +98,8 @@ public record AgentConfig(
     }
 
     public boolean runs(Part part) {
-        return !disabled.contains(part);
+        // An announced address is of no use without the rules that forward its traffic.
+        return !disabled.contains(part) && (part != Part.LOAD_BALANCER || runs(Part.PROXY));
     }
 
     private static void require(String what, String value, Function<String, List<String>> check) {

@@ -12,6 +12,7 @@ import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.kubelet.shutdown.Logind;
 import io.trireme.node.kubelet.volume.VolumeManager;
 import io.trireme.node.linux.Commands;
+import io.trireme.node.loadbalancer.NodeDevices;
 import io.trireme.node.network.CniConfig;
 
 import java.io.IOException;
@@ -114,7 +115,7 @@ public final class NodeMachine {
     public void removeNetwork() throws IOException, InterruptedException {
         Files.deleteIfExists(config.cniConfigDirectory().resolve(CniConfig.FILE_NAME));
         for (String line : run("nft", "list", "tables").lines().toList()) {
-            if (line.matches("table \\w+ trireme-(network|proxy|dns)")) {
+            if (line.matches("table \\w+ trireme-(load-balancer|network|proxy|dns)")) {
                 commands.run(List.of("nft", "-f", "-"), "delete " + line + "\n");
             }
         }
@@ -122,6 +123,9 @@ public final class NodeMachine {
                 Files.exists(Path.of("/proc/net/if_inet6")) ? List.of("-4", "-6") : List.of("-4")) {
             run("ip", family, "route", "flush", "table", "all", "proto", PROTOCOL);
             run("ip", family, "rule", "flush", "protocol", PROTOCOL);
+        }
+        for (var parked : NodeDevices.read(commands).parked()) {
+            run("ip", "address", "flush", "dev", parked.device(), "to", parked.subnet().toString());
         }
         String links = run("ip", "-oneline", "link", "show");
         for (String device : List.of("trireme0", "trireme-vxlan")) {

@@ -46,6 +46,8 @@ public final class ServiceProxy implements AutoCloseable {
     /** When syncs began to fail, by {@link System#nanoTime}; empty after a success. */
     private volatile OptionalLong failingSince = OptionalLong.empty();
 
+    private volatile boolean written;
+
     private ServiceProxy(
             NodeContext context,
             Commands commands,
@@ -79,6 +81,11 @@ public final class ServiceProxy implements AutoCloseable {
         proxy.changes.subscribe(proxy.metrics);
         proxy.threads.forEach(RestartingThread::start);
         return proxy;
+    }
+
+    /** Whether the rules have been written, and updates have not been failing for long. */
+    public boolean isForwarding() {
+        return written && isHealthy();
     }
 
     /** Stops updating the rules and leaves them in the kernel. */
@@ -127,6 +134,7 @@ public final class ServiceProxy implements AutoCloseable {
             nftables.apply(Transaction.replace(ruleset.objects()));
         }
         failingSince = OptionalLong.empty();
+        written = true;
         metrics.synced(true, start);
         afterSync(batch, change, true);
         log.atInfo().addKeyValue("services", batch.plans().size()).log("Service rules written");

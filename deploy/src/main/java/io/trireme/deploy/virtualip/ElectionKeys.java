@@ -1,0 +1,27 @@
+package io.trireme.deploy.virtualip;
+
+import io.trireme.api.pem.Pem;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.node.announce.ElectionKey;
+
+import java.io.IOException;
+import java.nio.file.Files;
+
+/** The keys of the two elections. Agents get only the second, so they have no say in the first. */
+final class ElectionKeys {
+    private ElectionKeys() {}
+
+    static ElectionKey ofApi(ServerConfig config) throws IOException {
+        return derive(config, "election of the API's virtual IP");
+    }
+
+    static ElectionKey ofServices(ServerConfig config) throws IOException {
+        return derive(config, "election of load balancer addresses");
+    }
+
+    private static ElectionKey derive(ServerConfig config, String purpose) throws IOException {
+        byte[] file = Files.readAllBytes(ClusterPki.tokenKey(config.pkiDir()));
+        return ElectionKey.derive(Pem.privateKey(file).getEncoded(), purpose);
+    }
+}
