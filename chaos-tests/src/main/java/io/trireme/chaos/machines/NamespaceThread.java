@@ -5,9 +5,10 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.nio.file.Path;
 
 /** Moves the running thread into a network namespace, for the sockets that it makes afterwards. */
-final class NamespaceThread {
+public final class NamespaceThread {
     /** From {@code linux/sched.h}. */
     private static final int CLONE_NEWNET = 0x4000_0000;
 
@@ -20,9 +21,14 @@ final class NamespaceThread {
      *
      * @throws IllegalStateException if the system refuses
      */
-    static void enter(String namespace) {
+    static void enter(String name) {
+        enter(Path.of("/run/netns", name));
+    }
+
+    /** The same, for a file such as {@code /proc/PID/ns/net}. */
+    public static void enter(Path namespace) {
         try (var arena = Arena.ofConfined()) {
-            var path = arena.allocateFrom("/run/netns/" + namespace);
+            var path = arena.allocateFrom(namespace.toString());
             int file =
                     (int)
                             function(

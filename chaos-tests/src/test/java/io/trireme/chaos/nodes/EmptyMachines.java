@@ -78,6 +78,11 @@ final class EmptyMachines implements AutoCloseable {
                 "--dir=" + machines);
     }
 
+    /** The directory of the local cluster that consists of these machines. */
+    Path directory() {
+        return machines;
+    }
+
     private String launcher() {
         return home().resolve("bin/trireme").toString();
     }
