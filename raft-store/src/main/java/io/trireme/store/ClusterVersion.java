@@ -9,6 +9,9 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
     /** The first release, which stores no version. */
     public static final ClusterVersion INITIAL = new ClusterVersion(1);
 
+    /** Introduces {@link Store#erase} and encrypted values. */
+    public static final ClusterVersion ENCRYPTION = new ClusterVersion(2);
+
     /** The lowest version that this build can run at. */
     public static final ClusterVersion OLDEST = INITIAL;
 

@@ -67,6 +67,18 @@ public interface Store extends AutoCloseable {
     void awaitDeletion(Revision floor);
 
     /**
+     * Compacts up to a revision, and removes the compacted values from all of this member's files:
+     * state, snapshots and log. It rewrites the whole state and has no time limit. Call it on every
+     * member, and again after a failure. It needs {@link ClusterVersion#ENCRYPTION}.
+     */
+    default void erase(Revision floor) {
+        if (compact(floor) instanceof CompactionOutcome.Future(var current)) {
+            throw new IllegalArgumentException("revision " + floor + " is after " + current);
+        }
+        awaitDeletion(floor);
+    }
+
+    /**
      * Returns a checksum of all keys at a revision, equal on members with the same state. It is
      * computed locally and reads all keys.
      *

@@ -18,6 +18,9 @@ public sealed interface Command {
 
     record Compact(Revision floor) implements Command {}
 
+    /** Compacts, and drops the values in the sessions' replies up to that revision. */
+    record Erase(Revision floor) implements Command {}
+
     record GrantLease(LeaseId id, long ttlSeconds) implements Command {}
 
     record RenewLease(LeaseId id) implements Command {}

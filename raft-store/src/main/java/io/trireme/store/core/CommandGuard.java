@@ -40,6 +40,7 @@ final class CommandGuard {
                     Command.CheckpointLease _,
                     Command.Attest _,
                     Command.RaiseVersion _,
+                    Command.Erase _,
                     Command.Enroll _ ->
                     throw new Invariant.BrokenInvariantException(
                             "an internal command has a caller");

@@ -91,7 +91,7 @@ public final class EntryCodec {
     /** An upper bound of what a command takes in an entry. */
     public static long sizeBytes(Command command) {
         return switch (command) {
-            case Command.Compact _, Command.RaiseVersion _ -> 16;
+            case Command.Compact _, Command.Erase _, Command.RaiseVersion _ -> 16;
             case Command.Attest(var member, _, _) -> 32L + 4L * member.length();
             case Command.Enroll(var member, _, _) -> 32L + 4L * member.length();
             case Command.RaiseAlarm(var member, _) -> 16L + 4L * member.length();
@@ -142,6 +142,7 @@ public final class EntryCodec {
                 TransactionCodec.write(out, transaction);
             }
             case Command.Compact(var floor) -> out.writeByte(2).writeLong(floor.value());
+            case Command.Erase(var floor) -> out.writeByte(17).writeLong(floor.value());
             case Command.GrantLease(var id, long ttl) ->
                     out.writeByte(4).writeLong(id.value()).writeLong(ttl);
             case Command.RenewLease(var id) -> out.writeByte(5).writeLong(id.value());
@@ -198,6 +199,7 @@ public final class EntryCodec {
             case 13 -> GuardCodec.readListing(in);
             case 15 -> GuardCodec.read(in);
             case 16 -> new Command.RaiseVersion(readVersion(in));
+            case 17 -> new Command.Erase(new Revision(in.readLong()));
             default -> throw unknown("command", tag);
         };
     }

@@ -40,6 +40,7 @@ public final class RowKeys {
     public static final Bytes COMPACTED = Bytes.utf8("c");
     static final Bytes CLUSTER_VERSION = Bytes.utf8("v");
     static final Bytes SESSIONS = Bytes.utf8("s");
+    static final Bytes REPLIES = Bytes.utf8("d");
     static final Bytes LEASES = Bytes.utf8("l");
     static final Bytes ALARMS = Bytes.utf8("q");
     static final Bytes AUTH = Bytes.utf8("u");

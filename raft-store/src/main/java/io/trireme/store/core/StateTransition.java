@@ -169,6 +169,10 @@ public final class StateTransition {
                 yield outcome;
             }
             case Command.Compact(var floor) -> new CommandOutcome.Compacted(compact(floor));
+            case Command.Erase(var floor) -> {
+                RetainedValues.drop(rows, floor);
+                yield new CommandOutcome.Compacted(compact(floor));
+            }
             case Command.GrantLease _ when head.alarms() > 0 -> new CommandOutcome.NoSpace();
             case Command.GrantLease(var id, long ttlSeconds) ->
                     new CommandOutcome.Leased(grant(id, ttlSeconds));

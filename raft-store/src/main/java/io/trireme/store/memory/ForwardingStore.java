@@ -25,7 +25,7 @@ import io.trireme.store.auth.Auth;
 
 import java.util.List;
 
-/** A store that delegates every call to another. A test overrides the calls that should fail. */
+/** A store that delegates every call to another. A subclass overrides the calls that differ. */
 public abstract class ForwardingStore implements Store {
     private final Store store;
 
@@ -116,6 +116,11 @@ public abstract class ForwardingStore implements Store {
     @Override
     public void awaitDeletion(Revision floor) {
         store.awaitDeletion(floor);
+    }
+
+    @Override
+    public void erase(Revision floor) {
+        store.erase(floor);
     }
 
     @Override

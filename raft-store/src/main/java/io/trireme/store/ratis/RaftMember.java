@@ -194,6 +194,10 @@ final class RaftMember implements AutoCloseable {
         }
     }
 
+    RaftServer.Division division() throws IOException {
+        return own.get();
+    }
+
     PeerTls tls() {
         return peers.tls();
     }

@@ -286,6 +286,25 @@ public final class RatisStore implements Store {
         }
     }
 
+    @Override
+    public void erase(Revision floor) {
+        awaitLinearizable();
+        if (!clusterVersion().isAtLeast(ClusterVersion.ENCRYPTION)) {
+            throw new StoreException.Unavailable(
+                    "erasing needs cluster version " + ClusterVersion.ENCRYPTION);
+        }
+        if (floor.isAfter(own.head().revision())) {
+            throw new IllegalArgumentException("revision " + floor + " does not exist yet");
+        }
+        Runnable logEntry =
+                () -> {
+                    var _ = propose(new Command.Erase(floor));
+                    awaitLinearizable();
+                    awaitDeletion(floor);
+                };
+        new Erasure(member, rows, logEntry).run();
+    }
+
     private <T extends CommandOutcome> T propose(Command command, Class<T> kind) {
         CommandOutcome outcome = propose(command);
         Invariant.check(kind.isInstance(outcome), "a command has an outcome of its own kind");

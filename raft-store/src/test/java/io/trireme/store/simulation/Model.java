@@ -147,6 +147,7 @@ final class Model {
                 version = Math.max(version, asked.value());
                 yield new CommandOutcome.VersionRaised(new ClusterVersion(version));
             }
+            case Command.Erase _ -> throw new IllegalArgumentException("the workload never erases");
             case Command.Attest _ -> new CommandOutcome.Attested();
             case Command.Enroll(var member, var folder, boolean replaces) ->
                     new CommandOutcome.Enrolled(

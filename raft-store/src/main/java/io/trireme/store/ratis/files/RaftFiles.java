@@ -149,6 +149,12 @@ public final class RaftFiles {
         }
     }
 
+    /** The last index of each closed segment of a group's log, in ascending order. */
+    public static List<Long> closedSegmentEnds(Path group) throws IOException {
+        return new RaftFiles(group.resolve("current"))
+                .segments().stream().flatMap(segment -> segment.end().stream()).toList();
+    }
+
     private List<Segment> segments() throws IOException {
         List<Segment> segments = new ArrayList<>();
         try (Stream<Path> files = Files.list(folder)) {

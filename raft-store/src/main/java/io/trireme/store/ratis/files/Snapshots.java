@@ -88,12 +88,21 @@ public final class Snapshots implements StateMachineStorage {
             throw new UncheckedIOException("cannot keep " + target, e);
         }
         refresh();
+        var _ = keepNewest(KEPT);
+    }
+
+    /** Deletes the older checkpoints; false if one stays because it is being sent. */
+    public boolean keepNewest(int count) {
+        boolean deletedAll = true;
         List<Path> all = checkpoints();
-        for (Path old : all.subList(0, Math.max(0, all.size() - KEPT))) {
-            if (!retained.contains(entryOf(old))) {
+        for (Path old : all.subList(0, Math.max(0, all.size() - count))) {
+            if (retained.contains(entryOf(old))) {
+                deletedAll = false;
+            } else {
                 DataFolder.deleteTree(old);
             }
         }
+        return deletedAll;
     }
 
     /**

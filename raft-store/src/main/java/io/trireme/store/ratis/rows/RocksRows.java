@@ -62,6 +62,8 @@ public final class RocksRows implements Rows, AutoCloseable {
 
     private RocksDB db;
 
+    private final FileRewrite rewrite = new FileRewrite();
+
     private RocksRows(Path folder, StoreLimits limits) {
         this.folder = folder;
         this.options = new RocksOptions(limits);
@@ -245,6 +247,28 @@ public final class RocksRows implements Rows, AutoCloseable {
         }
     }
 
+    /**
+     * Rewrites all files without the rows that are deleted or overwritten by the time of the call.
+     *
+     * @return false if {@link #replace} or {@link #close} cancelled it
+     */
+    public boolean rewriteFiles() throws InterruptedException {
+        lock.readLock().lock();
+        try {
+            return rewrite.run(requireOpen());
+        } catch (RocksDBException e) {
+            throw fault("rewrite its files", e);
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    private void lockExclusively() {
+        rewrite.suspend();
+        lock.writeLock().lock();
+        rewrite.allow();
+    }
+
     /** One row of a checkpoint, which is opened for reading only. */
     public Optional<Bytes> readOnly(Path checkpoint, Bytes row) {
         try (RocksDB copy = RocksDB.openReadOnly(options.get(), checkpoint.toString())) {
@@ -257,7 +281,7 @@ public final class RocksRows implements Rows, AutoCloseable {
 
     /** Puts another folder's rows in the place of these; waits until no view is open. */
     public void replace(Path fresh) {
-        lock.writeLock().lock();
+        lockExclusively();
         try {
             requireOpen().close();
             db = null;
@@ -292,7 +316,7 @@ public final class RocksRows implements Rows, AutoCloseable {
 
     @Override
     public void close() {
-        lock.writeLock().lock();
+        lockExclusively();
         try {
             if (db != null) {
                 visible.letGo();

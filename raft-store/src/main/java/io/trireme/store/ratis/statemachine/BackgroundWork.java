@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -114,6 +115,20 @@ final class BackgroundWork implements AutoCloseable {
                     });
         }
         return made;
+    }
+
+    /**
+     * Takes a checkpoint and deletes all earlier ones.
+     *
+     * @return completes with false if an earlier one is being sent
+     * @throws RejectedExecutionException if the member has stopped
+     */
+    Future<Boolean> replaceCheckpoints() {
+        return thread.submit(
+                () -> {
+                    checkpoint();
+                    return snapshots.keepNewest(1);
+                });
     }
 
     private void checkpoint() {

@@ -46,6 +46,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
 /**
@@ -280,6 +281,11 @@ public final class StoreStateMachine extends BaseStateMachine {
     @Override
     public long takeSnapshot() {
         return background.checkpointIfDue();
+    }
+
+    /** Takes a checkpoint and deletes all earlier ones; false if one of those is being sent. */
+    public boolean replaceCheckpoints() throws InterruptedException, ExecutionException {
+        return background.replaceCheckpoints().get();
     }
 
     /** Called when a snapshot is received whole, before it replaces the checkpoints. */

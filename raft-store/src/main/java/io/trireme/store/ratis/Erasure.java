@@ -1,0 +1,86 @@
+package io.trireme.store.ratis;
+
+import io.trireme.store.StoreException;
+import io.trireme.store.ratis.files.DataFolder;
+import io.trireme.store.ratis.files.RaftFiles;
+import io.trireme.store.ratis.leader.LogInternals;
+import io.trireme.store.ratis.rows.RocksRows;
+import io.trireme.store.ratis.statemachine.StoreStateMachine;
+
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
+
+/**
+ * The removal of compacted values from one member's files. A crash at any step leaves a valid data
+ * directory, because the log is purged only behind a finished checkpoint.
+ *
+ * @param logEntry appends the erase command, and waits until this member has applied it and deleted
+ *     the compacted rows; it can be repeated
+ */
+record Erasure(RaftMember member, RocksRows rows, Runnable logEntry) {
+    void run() {
+        try {
+            erase(member.division());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreException.Unavailable("interrupted while erasing", e);
+        } catch (IOException
+                | ExecutionException
+                | RejectedExecutionException
+                | RocksRows.ClosedException e) {
+            throw new StoreException.Unavailable("cannot erase: " + e.getMessage(), e);
+        }
+    }
+
+    private void erase(RaftServer.Division division)
+            throws IOException, InterruptedException, ExecutionException {
+        var directory = division.getRaftStorage().getStorageDir();
+        RaftLog log = division.getRaftLog();
+        long lastToErase = log.getLastCommittedIndex();
+        // These transfers have ended once this member applies another entry.
+        List<Path> abandonedSnapshots = list(directory.getTmpDir().toPath());
+        logEntry.run();
+        abandonedSnapshots.forEach(DataFolder::deleteTree);
+        require(rows.rewriteFiles(), "the state was replaced or closed");
+
+        LogInternals.closeSegment(log);
+        // Gives the checkpoint an index of its own, and leaves an entry in the log.
+        logEntry.run();
+        require(
+                ((StoreStateMachine) division.getStateMachine()).replaceCheckpoints(),
+                "an older snapshot is being sent");
+        long checkpoint = division.getStateMachine().getLatestSnapshot().getIndex();
+        // One at a time: Ratis deletes the newest first, and a crash would leave a gap.
+        for (long end : RaftFiles.closedSegmentEnds(directory.getRoot().toPath())) {
+            if (end < checkpoint) {
+                var _ = LogInternals.purge(log, end).get();
+            }
+        }
+        require(log.getStartIndex() > lastToErase, "the log changed meanwhile");
+        DataFolder.sync(directory.getCurrentDir().toPath());
+        DataFolder.sync(directory.getStateMachineDir().toPath());
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.toList();
+        }
+    }
+
+    private static void require(boolean done, String reason) {
+        if (!done) {
+            throw new StoreException.Unavailable("cannot erase yet: " + reason);
+        }
+    }
+}
