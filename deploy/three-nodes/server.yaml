@@ -29,6 +29,7 @@ data-dir: /var/lib/trireme/store
 #                                            the public keys that verify tokens, that of sa.key first
 #   ca.key                                   signs approved certificate signing requests. It must be on all
 #                                            servers for nodes to join
+#   encryption.key                           encrypts Secrets in the store, and is identical on all servers
 #   recovery.key                             seals the CAs and keys beside each backup. Keep a copy elsewhere
 # The four CAs are separate. With their keys here, the server renews its certificates. It reloads replaced files.
 pki-dir: /etc/trireme/pki

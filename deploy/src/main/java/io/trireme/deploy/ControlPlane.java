@@ -28,6 +28,8 @@ import io.trireme.deploy.config.DefaultRoute;
 import io.trireme.deploy.config.EtcdDoor;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.encryption.Encryption;
+import io.trireme.deploy.encryption.SecretsRoutes;
 import io.trireme.deploy.join.JoinRoutes;
 import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.loopback.LoopbackTransport;
@@ -111,6 +113,9 @@ public final class ControlPlane implements AutoCloseable {
 
         var store = parts.add(RatisStore.open(StoreSettings.of(config), metrics));
         fault = store.fault();
+        var encryption = parts.add(new Encryption(config, store));
+        var _ = encryption.fault().thenAccept(fault::complete);
+        encryption.start();
         certificates.onChange(config.raftCertificate(), store::reloadTls);
         var sources =
                 new ArrayList<MetricSource>(
@@ -132,7 +137,7 @@ public final class ControlPlane implements AutoCloseable {
                 parts.add(
                         ResourceApi.open(
                                 registryConfig,
-                                store,
+                                encryption.store(),
                                 definitions,
                                 schemas,
                                 clock,
@@ -149,7 +154,15 @@ public final class ControlPlane implements AutoCloseable {
                         scheduler,
                         resources.reader(),
                         resources.authorizer(),
-                        new StatusRoutes(config.name(), store, resources.reader(), ready, clock));
+                        new SecretsRoutes(encryption)
+                                .before(
+                                        new StatusRoutes(
+                                                config.name(),
+                                                store,
+                                                resources.reader(),
+                                                ready,
+                                                encryption::plaintextReason,
+                                                clock)));
         var kubelets =
                 new KubeletClient(
                         registryConfig.others().kubelets(), registryConfig.others().upstream());

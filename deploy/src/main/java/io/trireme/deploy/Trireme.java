@@ -15,6 +15,7 @@ import io.trireme.deploy.command.LeaveCommand;
 import io.trireme.deploy.command.LogsCommand;
 import io.trireme.deploy.command.PkiCommand;
 import io.trireme.deploy.command.RelayCommand;
+import io.trireme.deploy.command.SecretsCommand;
 import io.trireme.deploy.command.ServerCommand;
 import io.trireme.deploy.command.SetAddressCommand;
 import io.trireme.deploy.command.StatusCommand;
@@ -53,6 +54,7 @@ import java.nio.file.Path;
             ImageCommand.class,
             StoreCommand.class,
             UpgradeCommand.class,
+            SecretsCommand.class,
             PkiCommand.class,
             CertificatesCommand.class,
             SetAddressCommand.class,

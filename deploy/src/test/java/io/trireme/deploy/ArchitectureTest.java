@@ -15,6 +15,8 @@ final class ArchitectureTest {
             noClasses()
                     .that()
                     .resideOutsideOfPackage("io.trireme.deploy.pki..")
+                    .and()
+                    .doNotHaveSimpleName("Secretbox")
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("org.bouncycastle..");

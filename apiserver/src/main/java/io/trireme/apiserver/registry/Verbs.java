@@ -15,6 +15,7 @@ import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.ObjectStorage;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
+import io.trireme.apiserver.registry.object.Undecryptable;
 import io.trireme.apiserver.registry.object.Warnings;
 import io.trireme.apiserver.registry.read.ListOptions;
 import io.trireme.apiserver.registry.read.Listing;
@@ -163,6 +164,7 @@ final class Verbs {
         var object =
                 read(resource, info, request.query().text("resourceVersion"))
                         .orElseThrow(() -> Failures.notFound(resource.name(), info.name()));
+        Undecryptable.reject(object.json());
         return replies.found(resource, form, resource.key(info.namespace(), info.name()), object);
     }
 

@@ -4,6 +4,7 @@ import io.trireme.deploy.StoreSettings;
 import io.trireme.deploy.backup.SealedSecrets;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.store.Revision;
 import io.trireme.store.backup.BackupSummary;
 import io.trireme.store.ratis.RestoredMember;
@@ -36,11 +37,28 @@ public final class RestoredCluster {
      * @param expected what the file was when it was looked at
      * @param first the revision that the new store begins with
      * @param secrets the old cluster's CAs, keys and settings, if they are restored too
+     * @param keys the encryption keys that the servers get
      */
     public record Source(
-            Path backup, BackupSummary expected, Revision first, Optional<SealedSecrets> secrets) {
+            Path backup,
+            BackupSummary expected,
+            Revision first,
+            Optional<SealedSecrets> secrets,
+            List<EncryptionKey> keys) {
+        public Source(
+                Path backup,
+                BackupSummary expected,
+                Revision first,
+                Optional<SealedSecrets> secrets) {
+            this(backup, expected, first, secrets, List.of());
+        }
+
         public Source(Path backup, BackupSummary expected, Revision first) {
             this(backup, expected, first, Optional.empty());
+        }
+
+        public Source withKeys(List<EncryptionKey> found) {
+            return new Source(backup, expected, first, secrets, found);
         }
     }
 
@@ -83,6 +101,7 @@ public final class RestoredCluster {
      * @throws ConfigException if the file changed
      */
     public static void restoreServer(ServerConfig config, Source source) throws IOException {
+        EncryptionKey.addAll(EncryptionKey.file(config.pkiDir()), source.keys());
         var found = RestoredMember.make(StoreSettings.of(config), source.backup(), source.first());
         if (!found.equals(source.expected())) {
             throw new ConfigException(

@@ -1,17 +1,20 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.encryption.BackupKeys;
 import io.trireme.store.backup.BackupSummary;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 
 /** What people are told of a backup. */
 final class BackupText {
     private BackupText() {}
 
-    static void print(PrintWriter out, Path file, BackupSummary backup) {
+    static void print(PrintWriter out, Path file, BackupSummary backup) throws IOException {
         out.println(file + " is a valid backup of a cluster's store:");
         line(out, "cluster", backup.origin().clusterId());
         line(out, "made", backup.origin().createdAt() + " by " + backup.origin().createdBy());
@@ -20,6 +23,13 @@ final class BackupText {
         line(out, "leases", Long.toString(backup.leases()));
         line(out, "size", backup.sizeBytes() + " bytes");
         line(out, "sha256", backup.sha256());
+        List<String> keys = BackupKeys.of(file).all();
+        line(
+                out,
+                "needs",
+                keys.isEmpty()
+                        ? "no encryption key"
+                        : "the encryption key " + String.join(" and ", keys));
         if (!backup.origin().confirmed()) {
             out.println(
                     "It was taken without a quorum: writes that other members"
@@ -37,9 +47,9 @@ final class BackupText {
     }
 
     /** Adds the field {@code backup} to a command's JSON result. */
-    static void put(ObjectNode result, BackupSummary backup) {
-        result.putObject("backup")
-                .put("clusterId", backup.origin().clusterId())
+    static void put(ObjectNode result, Path file, BackupSummary backup) throws IOException {
+        ObjectNode fields = result.putObject("backup");
+        fields.put("clusterId", backup.origin().clusterId())
                 .put("createdAt", backup.origin().createdAt().toString())
                 .put("createdBy", backup.origin().createdBy())
                 .put("confirmedByQuorum", backup.origin().confirmed())
@@ -48,6 +58,7 @@ final class BackupText {
                 .put("leases", backup.leases())
                 .put("sizeBytes", backup.sizeBytes())
                 .put("sha256", backup.sha256());
+        BackupKeys.of(file).all().forEach(fields.putArray("encryptionKeys")::add);
     }
 
     static void line(PrintWriter out, String what, String how) {

@@ -2,6 +2,7 @@ package io.trireme.deploy.command;
 
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.ExistingCluster;
 import io.trireme.deploy.pki.RecoveryKey;
 
@@ -87,8 +88,11 @@ public final class PkiCommand implements Callable<Integer> {
                     .printf(
                             "WARNING: created NEW CAs in %s. No existing cluster trusts these certificates.%n"
                                     + "To add to an existing cluster, give --dir the directory that holds its ca.key.%n"
-                                    + "For a new cluster, keep a copy of %s off the servers: a restore needs it.%n",
-                            folder.toAbsolutePath(), RecoveryKey.FILE_NAME);
+                                    + "For a new cluster, keep a copy of %s off the servers: a restore needs it.%n"
+                                    + "Every server needs %s, which encrypts Secrets.%n",
+                            folder.toAbsolutePath(),
+                            RecoveryKey.FILE_NAME,
+                            EncryptionKey.FILE_NAME);
         }
         return 0;
     }

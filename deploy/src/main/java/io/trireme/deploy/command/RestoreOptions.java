@@ -2,6 +2,7 @@ package io.trireme.deploy.command;
 
 import io.trireme.deploy.backup.SealedSecrets;
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.cluster.LocalSettings;
 import io.trireme.deploy.cluster.RestoredCluster;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
@@ -39,6 +40,7 @@ final class RestoreOptions {
     private CommandSpec spec;
 
     @Mixin private ClusterOptions options;
+    @Mixin private RestoreKeyOptions keys;
 
     @Option(
             names = "--dry-run",
@@ -121,7 +123,7 @@ final class RestoreOptions {
                 restoreCluster(options.place(), backup, recoveryKey);
             }
             result.put("dryRun", dryRun).put("firstRevision", firstRevision(verified).value());
-            BackupText.put(result, verified);
+            BackupText.put(result, backup, verified);
             return 0;
         } catch (BackupFileException | DataFolderException e) {
             spec.commandLine().getErr().println("trireme: " + e.getMessage());
@@ -131,7 +133,7 @@ final class RestoreOptions {
 
     private void restoreCluster(LocalCluster.Place place, Path backup, Optional<Path> recoveryKey)
             throws IOException {
-        var source = look(backup, recoveryKey);
+        var source = keys.withKeys(look(backup, recoveryKey), Optional.empty());
         requireCaKeys(source);
         PrintWriter out = spec.commandLine().getOut();
         out.printf("%nThe restore creates a new cluster in %s:%n", place.folder());
@@ -152,6 +154,9 @@ final class RestoreOptions {
                         source,
                         InstantSource.system(),
                         RandomGenerator.getDefault());
+        if (!keys.settings().isEmpty()) {
+            LocalSettings.change(cluster, keys.settings(), List.of());
+        }
         out.printf(
                 "%nRestored. Start it with:%n  %s %s%n",
                 CommandHint.of("up --dir"), ShellText.quoted(cluster.folder().toString()));
@@ -159,14 +164,22 @@ final class RestoreOptions {
 
     private void restoreServer(Path configurationFile, Path backup, Optional<Path> recoveryKey)
             throws IOException {
-        for (String option : List.of("--dir", "--kubeconfig", "--servers", "--nodes", "--port")) {
+        for (String option :
+                List.of(
+                        "--dir",
+                        "--kubeconfig",
+                        "--servers",
+                        "--nodes",
+                        "--port",
+                        RestoreKeyOptions.PROVIDER_CONFIG,
+                        RestoreKeyOptions.ALLOW_MISSING)) {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new ConfigException("--config cannot be combined with " + option);
             }
         }
         var config = ServerConfig.load(configurationFile, List.of());
         // The file first: so it can be checked on a server that runs.
-        var source = look(backup, recoveryKey);
+        var source = keys.withKeys(look(backup, recoveryKey), Optional.of(config));
         RestoredCluster.requireEmpty(config.dataDir());
         if (config.clusterId().equals(source.expected().origin().clusterId())) {
             throw new ConfigException(

@@ -55,6 +55,9 @@ public final class ServerCommand implements Callable<Integer> {
     /** A full disk: sysexits.h's failure that passes, so the service manager tries again. */
     static final int EXIT_DISK_FULL = 75;
 
+    /** A wrong configuration, such as a missing encryption key. */
+    private static final int EXIT_CONFIG = 78;
+
     private static final String PORT_ADVICE =
             "; stop the process that listens there, or choose another port in the configuration";
 
@@ -139,6 +142,7 @@ public final class ServerCommand implements Callable<Integer> {
         return switch (failure) {
             case MemberStartException _, EtcdStartException _, ServerStartException _ -> 1;
             case RoleStoppedException _ -> 1;
+            case ConfigException _ -> EXIT_CONFIG;
             case DiskFullException _ -> EXIT_DISK_FULL;
             default -> EXIT_FAULT;
         };

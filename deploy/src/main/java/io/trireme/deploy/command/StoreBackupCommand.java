@@ -3,6 +3,8 @@ package io.trireme.deploy.command;
 import io.trireme.deploy.backup.NewFile;
 import io.trireme.deploy.backup.SealedSecrets;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.encryption.BackupKeys;
+import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.store.backup.BackupFileException;
 import io.trireme.store.backup.BackupReader;
 import io.trireme.store.backup.BackupSummary;
@@ -23,6 +25,7 @@ import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 /** Saves the store of a running cluster to one file. */
@@ -30,7 +33,7 @@ import java.util.concurrent.Callable;
         name = "backup",
         description = {
             "Saves the store of a running cluster to a new file and verifies it.",
-            "The file contains all Secrets as they are stored; protect it accordingly.",
+            "Secrets are in it as they are stored: encrypted, if encryption is on.",
             "The CAs and keys are sealed beside it in FILE.secrets."
         },
         mixinStandardHelpOptions = true)
@@ -73,8 +76,9 @@ public final class StoreBackupCommand implements Callable<Integer> {
             BackupSummary summary = doors.firstAnswer((door, tls) -> fetch(door, tls, made));
             out.println();
             BackupText.print(out, made.keep(), summary);
-            BackupText.put(result, summary);
+            BackupText.put(result, made.target(), summary);
             seal(made.target());
+            keepLocalKeys(made.target());
             return 0;
         } catch (BackupFileException e) {
             throw new IOException("the received data is not a valid backup: " + e.getMessage(), e);
@@ -95,6 +99,27 @@ public final class StoreBackupCommand implements Callable<Integer> {
                     .println(
                             "trireme: the CAs and keys were not saved beside the backup: "
                                     + e.getMessage());
+        }
+    }
+
+    /** A local cluster's directory is often deleted or moved before its backup is restored. */
+    private void keepLocalKeys(Path backup) throws IOException {
+        if (cluster.server().isPresent()) {
+            return;
+        }
+        Path pkiDir = cluster.serversHere().getFirst().pkiDir();
+        Path copy = BackupKeys.besideLocalCluster(pkiDir);
+        PrintWriter err = spec.commandLine().getErr();
+        try {
+            var keys = BackupKeys.of(backup).select(List.of());
+            if (!keys.isEmpty()) {
+                EncryptionKey.addAll(copy, keys);
+                err.println("A restore on this machine finds the encryption key in " + copy + ".");
+            }
+        } catch (IOException | ConfigException e) {
+            err.printf(
+                    "trireme: cannot write %s (%s); keep a copy of %s for a restore%n",
+                    copy, e.getMessage(), EncryptionKey.file(pkiDir));
         }
     }
 

@@ -151,7 +151,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
         made.write(out -> Files.copy(backup, out));
         BackupSummary summary = BackupReader.verify(made.part());
         BackupText.print(spec.commandLine().getOut(), made.keep(), summary);
-        BackupText.put(result.put("file", made.target().toString()), summary);
+        BackupText.put(result.put("file", made.target().toString()), made.target(), summary);
         return 0;
     }
 

@@ -48,6 +48,8 @@ public record BackupSettings(
                     "audit-webhook-config-file",
                     "authentication-config",
                     "authentication-token-webhook-config-file",
+                    EncryptionSettings.PROVIDER_CONFIG,
+                    EncryptionSettings.ALLOW_MISSING_KEYS,
                     "backup-dir");
 
     static BackupSettings off(Path dataDir) {

@@ -42,6 +42,7 @@ import java.util.stream.Stream;
  * @param etcd the store's door for etcd's clients; closed if empty
  * @param authorizationConfig an AuthorizationConfiguration; empty for Node and RBAC
  * @param tokens what service account tokens say
+ * @param encryption how objects are encrypted at rest
  * @param upgrade when the cluster version is raised
  * @param controllers which controllers run, and their times
  * @param metricsServer whether the built-in metrics server runs
@@ -70,6 +71,7 @@ public record ServerConfig(
         boolean allowPrivileged,
         Set<FeatureGate> features,
         LeaseTimes leases,
+        EncryptionSettings encryption,
         UpgradeSettings upgrade,
         ControllerSettings controllers,
         boolean metricsServer,
@@ -181,6 +183,7 @@ public record ServerConfig(
                 allowPrivileged,
                 features,
                 leases,
+                EncryptionSettings.DEFAULT,
                 UpgradeSettings.DEFAULT,
                 controllers,
                 true,
@@ -266,6 +269,7 @@ public record ServerConfig(
                                         "lease-renew-deadline", ElectionConfig.RENEW_DEADLINE),
                                 settings.duration(
                                         "lease-retry-period", ElectionConfig.RETRY_PERIOD)),
+                        EncryptionSettings.load(settings),
                         UpgradeSettings.load(settings),
                         ControllerSettings.load(settings),
                         !settings.flag("disable-metrics-server"),

@@ -5,6 +5,7 @@ import io.trireme.deploy.backup.SealedSecrets;
 import io.trireme.deploy.cluster.RestoredCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.encryption.BackupKeys;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.store.Revision;
 import io.trireme.store.backup.BackupFileException;
@@ -92,6 +93,8 @@ public final class Restore {
 
     /** Fills the server's pki-dir with the shared secrets, and creates its data directory. */
     void apply(ServerConfig config) throws IOException {
+        BackupKeys.of(source.backup())
+                .require(secrets.shared().encryptionKeys(), config.encryption());
         secrets.shared().write(config.pkiDir());
         PrivateFolder.make(config.dataDir().getParent());
         RestoredCluster.restoreServer(config, source);

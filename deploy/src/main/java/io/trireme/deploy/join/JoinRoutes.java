@@ -17,6 +17,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.DeleteOptions;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.EncryptionSettings;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.JoinApi.Checked;
 import io.trireme.deploy.join.JoinApi.Machine;
@@ -144,6 +145,9 @@ public final class JoinRoutes {
         config.tokenFile().ifPresent(file -> shared.put("token-file", file.toString()));
         config.authorizationConfig()
                 .ifPresent(file -> shared.put("authorization-config", file.toString()));
+        config.encryption()
+                .providerConfig()
+                .ifPresent(file -> shared.put(EncryptionSettings.PROVIDER_CONFIG, file.toString()));
         config.scheduler()
                 .file()
                 .ifPresent(file -> shared.put("scheduler-config", file.toString()));

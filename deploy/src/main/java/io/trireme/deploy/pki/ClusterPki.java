@@ -79,6 +79,9 @@ public final class ClusterPki {
         if (!Files.exists(RecoveryKey.file(folder))) {
             RecoveryKey.create(RecoveryKey.file(folder));
         }
+        if (!Files.exists(EncryptionKey.file(folder))) {
+            EncryptionKey.addAll(EncryptionKey.file(folder), List.of(EncryptionKey.generate()));
+        }
         return pki;
     }
 

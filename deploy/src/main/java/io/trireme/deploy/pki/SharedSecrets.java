@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * The files of a pki-dir that are the same on every server of a cluster: the CAs with their keys,
- * the service account keys and the recovery key. A joining server receives them, and backups keep
- * them sealed.
+ * the service account keys, the recovery key and the encryption keys. A joining server receives
+ * them, and backups keep them sealed.
  *
  * @param files the text of each file by its name, which is one of {@link #NAMES}
  */
@@ -33,7 +33,8 @@ public record SharedSecrets(SortedMap<String, String> files) {
                     "sa.key");
 
     /** Files that an older cluster may lack. */
-    private static final List<String> OPTIONAL = List.of(RecoveryKey.FILE_NAME);
+    private static final List<String> OPTIONAL =
+            List.of(RecoveryKey.FILE_NAME, EncryptionKey.FILE_NAME);
 
     public static final List<String> NAMES =
             Stream.concat(REQUIRED.stream(), OPTIONAL.stream()).toList();
@@ -73,6 +74,11 @@ public record SharedSecrets(SortedMap<String, String> files) {
         return new SharedSecrets(files);
     }
 
+    public List<EncryptionKey> encryptionKeys() {
+        return EncryptionKey.parse(
+                files.getOrDefault(EncryptionKey.FILE_NAME, ""), EncryptionKey.FILE_NAME);
+    }
+
     /** The names of the required files that these secrets lack. */
     public List<String> missing() {
         return REQUIRED.stream().filter(name -> !files.containsKey(name)).toList();
@@ -86,7 +92,10 @@ public record SharedSecrets(SortedMap<String, String> files) {
     public void requireCompatible(Path pkiDir) throws IOException {
         for (var present : readPresent(pkiDir).files.entrySet()) {
             String own = files.get(present.getKey());
-            if (own != null && !withoutSpace(own).equals(withoutSpace(present.getValue()))) {
+            // Encryption keys are merged: the file grows with each new key.
+            if (own != null
+                    && !present.getKey().equals(EncryptionKey.FILE_NAME)
+                    && !withoutSpace(own).equals(withoutSpace(present.getValue()))) {
                 throw new ConfigException(
                         pkiDir.resolve(present.getKey())
                                 + " belongs to another cluster; move "
@@ -110,7 +119,9 @@ public record SharedSecrets(SortedMap<String, String> files) {
         PrivateFolder.make(pkiDir);
         for (var entry : files.entrySet()) {
             String name = entry.getKey();
-            if (!Files.exists(pkiDir.resolve(name))) {
+            if (name.equals(EncryptionKey.FILE_NAME)) {
+                EncryptionKey.addAll(pkiDir.resolve(name), encryptionKeys());
+            } else if (!Files.exists(pkiDir.resolve(name))) {
                 boolean secret = !name.endsWith(".crt") && !name.endsWith(".pub");
                 PemFiles.write(pkiDir.resolve(name), entry.getValue(), secret);
             }

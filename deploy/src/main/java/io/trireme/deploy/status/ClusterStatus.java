@@ -69,6 +69,14 @@ public record ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseS
         return hasQuorum() || count(ServerStatus.State.UNKNOWN) == 0;
     }
 
+    /** Why Secrets are stored in plaintext, if a server says that they are. */
+    Optional<String> secretsUnencrypted() {
+        return servers.stream()
+                .map(ServerStatus::secretsUnencrypted)
+                .filter(reason -> !reason.isEmpty())
+                .findFirst();
+    }
+
     long count(ServerStatus.State state) {
         return servers.stream().filter(server -> server.state() == state).count();
     }
@@ -173,6 +181,7 @@ public record ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseS
         root.put("quorum", hasQuorum());
         root.put("quorumKnown", isQuorumKnown());
         root.put("clusterVersion", clusterVersion().orElse(null));
+        secretsUnencrypted().ifPresent(reason -> root.put("secretsUnencrypted", reason));
         asOf(now)
                 .ifPresentOrElse(
                         time -> root.put("asOf", time.toString()), () -> root.putNull("asOf"));

@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param leases the holders that this server knows, by {@code controller-manager} and {@code
  *     scheduler}
  * @param versions empty when it did not respond
+ * @param secretsUnencrypted why Secrets are stored in plaintext, if the server says that they are
  */
 public record ServerStatus(
         String name,
@@ -29,10 +30,25 @@ public record ServerStatus(
         Optional<Raft> raft,
         SortedMap<String, LeaseStatus> leases,
         State state,
-        Optional<Versions> versions) {
+        Optional<Versions> versions,
+        String secretsUnencrypted) {
     public ServerStatus {
         requireNonNull(name, "name");
         requireNonNull(apiAddress, "apiAddress");
+    }
+
+    /** Without a report on encryption. */
+    public ServerStatus(
+            String name,
+            Optional<Long> pid,
+            String apiAddress,
+            boolean ready,
+            String reason,
+            Optional<Raft> raft,
+            SortedMap<String, LeaseStatus> leases,
+            State state,
+            Optional<Versions> versions) {
+        this(name, pid, apiAddress, ready, reason, raft, leases, state, versions, "");
     }
 
     /** Without versions; down if it has no {@code raft}. */

@@ -57,14 +57,18 @@ final class StatusClient implements AutoCloseable {
      * @throws IOException says what the server did instead, such as "returned HTTP 403"
      */
     JsonNode get(HostPort api, String path) throws IOException, InterruptedException {
-        return send("GET", api, path);
+        return send("GET", api, path, "");
     }
 
-    JsonNode send(String method, HostPort api, String path)
+    JsonNode send(String method, HostPort api, String path, String body)
             throws IOException, InterruptedException {
         var request =
                 HttpRequest.newBuilder(URI.create("https://" + api + path))
-                        .method(method, HttpRequest.BodyPublishers.noBody())
+                        .method(
+                                method,
+                                body.isEmpty()
+                                        ? HttpRequest.BodyPublishers.noBody()
+                                        : HttpRequest.BodyPublishers.ofString(body))
                         .timeout(timeout)
                         .build();
         HttpResponse<String> response;

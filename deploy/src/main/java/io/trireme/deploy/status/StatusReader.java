@@ -118,7 +118,7 @@ public final class StatusReader implements AutoCloseable {
     /** Has the Raft leader raise the cluster version, and returns that. */
     public int finishUpgrade(ServerStatus leader) throws IOException, InterruptedException {
         try {
-            return client.send("POST", api(leader), StatusRoutes.UPGRADE)
+            return client.send("POST", api(leader), StatusRoutes.UPGRADE, "")
                     .required("clusterVersion")
                     .asInt();
         } catch (StatusClient.NoResponseException e) {
@@ -128,6 +128,16 @@ public final class StatusReader implements AutoCloseable {
                     e);
         } catch (IOException e) {
             throw new IOException(leader.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Sends a request to one server, whose name an error begins with. */
+    public JsonNode call(ServerStatus server, String method, String path, String body)
+            throws IOException, InterruptedException {
+        try {
+            return client.send(method, api(server), path, body);
+        } catch (IOException e) {
+            throw new IOException(server.name() + ": " + e.getMessage(), e);
         }
     }
 
@@ -183,7 +193,8 @@ public final class StatusReader implements AutoCloseable {
                                 raft.path("full").asBoolean(false))),
                 leases,
                 State.UP,
-                Optional.of(versions(root)));
+                Optional.of(versions(root)),
+                root.path("secretsUnencrypted").asString(""));
     }
 
     @Override

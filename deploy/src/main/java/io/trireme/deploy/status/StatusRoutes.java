@@ -31,6 +31,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -53,6 +54,7 @@ public final class StatusRoutes implements ApiHandler {
     private final ElectedLeases leases;
     private final FenceTokens tokens;
     private final List<Readiness> ready;
+    private final Supplier<String> plaintextReason;
     private final InstantSource clock;
 
     public StatusRoutes(
@@ -60,12 +62,14 @@ public final class StatusRoutes implements ApiHandler {
             Store store,
             ObjectReader objects,
             List<Readiness> ready,
+            Supplier<String> plaintextReason,
             InstantSource clock) {
         this.name = requireNonNull(name, "name");
         this.store = requireNonNull(store, "store");
         this.leases = new ElectedLeases(objects);
         this.tokens = new FenceTokens(store);
         this.ready = List.copyOf(ready);
+        this.plaintextReason = requireNonNull(plaintextReason, "plaintextReason");
         this.clock = requireNonNull(clock, "clock");
     }
 
@@ -147,6 +151,7 @@ public final class StatusRoutes implements ApiHandler {
         root.put("reason", reason);
         root.put("version", ClusterVersion.CURRENT.value());
         root.put("clusterVersion", store.clusterVersion().value());
+        root.put("secretsUnencrypted", plaintextReason.get());
         var activities = root.putArray("activities");
         store.activities()
                 .forEach(

@@ -88,6 +88,8 @@ public final class StatusTable {
     private static List<String> notes(ClusterStatus status, Instant now) {
         var notes = new ArrayList<String>();
         status.clusterVersion().ifPresent(version -> notes.add(versionNote(status, version)));
+        status.secretsUnencrypted()
+                .ifPresent(reason -> notes.add("Secrets are not encrypted at rest: " + reason));
         if (!status.hasQuorum()) {
             notes.add(quorumNote(status, now));
         }

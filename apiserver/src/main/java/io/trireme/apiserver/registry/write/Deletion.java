@@ -14,6 +14,7 @@ import io.trireme.apiserver.registry.object.ObjectStorage;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.object.Trees;
+import io.trireme.apiserver.registry.object.Undecryptable;
 import io.trireme.apiserver.registry.write.WriteAttempts.Step;
 import io.trireme.store.Revision;
 
@@ -98,6 +99,9 @@ public final class Deletion {
         var before = look.tree();
         admit(context.withName(requestedName), options, look, before);
         Preconditions.requireAsked(context, options, look.revision(), before);
+        if (Undecryptable.isPlaceholder(look.json())) {
+            return removal(context, look, before);
+        }
         return switch (resource.name().toString()) {
             case "namespaces" -> namespace(context, options, look, before);
             case "customresourcedefinitions.apiextensions.k8s.io" ->

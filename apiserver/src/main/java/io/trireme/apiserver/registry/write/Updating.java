@@ -14,6 +14,7 @@ import io.trireme.apiserver.registry.object.ObjectStorage;
 import io.trireme.apiserver.registry.object.Resource;
 import io.trireme.apiserver.registry.object.StoredObject;
 import io.trireme.apiserver.registry.object.Trees;
+import io.trireme.apiserver.registry.object.Undecryptable;
 import io.trireme.apiserver.registry.write.WriteAttempts.Step;
 
 import tools.jackson.databind.node.ObjectNode;
@@ -113,6 +114,7 @@ public final class Updating {
 
     private Step<Updated> plan(WriteContext context, Kind kind, Change change, StoredObject live)
             throws InterruptedException {
+        Undecryptable.reject(live.json());
         try {
             return planConverted(context, kind, change, live);
         } catch (ApiStatusException e) {

@@ -1,0 +1,86 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.cluster.RestoredCluster;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.EncryptionSettings;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.encryption.BackupKeys;
+import io.trireme.deploy.pki.EncryptionKey;
+
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The options that give a restored cluster the keys that its backup needs. */
+final class RestoreKeyOptions {
+    static final String PROVIDER_CONFIG = "--" + EncryptionSettings.PROVIDER_CONFIG;
+    static final String ALLOW_MISSING = "--" + EncryptionSettings.ALLOW_MISSING_KEYS;
+
+    @Option(
+            names = "--encryption-key",
+            paramLabel = "KEY",
+            description =
+                    "the old cluster's encryption.key; not needed with a recovery key, or while that file is in its old place")
+    private Optional<Path> keyFile = Optional.empty();
+
+    @Option(
+            names = PROVIDER_CONFIG,
+            paramLabel = "FILE",
+            description = "the old cluster's EncryptionConfiguration, for a new local cluster")
+    private Optional<Path> providerConfig = Optional.empty();
+
+    @Option(
+            names = ALLOW_MISSING,
+            description =
+                    "create a local cluster although a key is lost; its objects can only be deleted")
+    private boolean allowMissing;
+
+    /**
+     * Adds the encryption keys that a backup needs.
+     *
+     * @param server the server to restore; empty for a local cluster
+     * @throws ConfigException naming a key that is missing
+     */
+    RestoredCluster.Source withKeys(RestoredCluster.Source source, Optional<ServerConfig> server)
+            throws IOException {
+        var given = new ArrayList<EncryptionKey>();
+        if (keyFile.isPresent()) {
+            if (Files.notExists(keyFile.get())) {
+                throw new ConfigException("there is no file " + keyFile.get());
+            }
+            given.addAll(EncryptionKey.readAll(keyFile.get()));
+        }
+        source.secrets().ifPresent(secrets -> given.addAll(secrets.shared().encryptionKeys()));
+        if (server.isPresent()) {
+            given.addAll(EncryptionKey.readAll(EncryptionKey.file(server.get().pkiDir())));
+        }
+        var needed = BackupKeys.of(source.backup());
+        List<EncryptionKey> found = needed.select(given);
+        needed.require(
+                found,
+                server.map(ServerConfig::encryption)
+                        .orElse(new EncryptionSettings(providerConfig, allowMissing)));
+        return source.withKeys(found);
+    }
+
+    /** The settings that these options give the servers of a local cluster. */
+    Map<String, String> settings() {
+        var settings = new TreeMap<String, String>();
+        providerConfig.ifPresent(
+                file ->
+                        settings.put(
+                                EncryptionSettings.PROVIDER_CONFIG,
+                                file.toAbsolutePath().toString()));
+        if (allowMissing) {
+            settings.put(EncryptionSettings.ALLOW_MISSING_KEYS, "true");
+        }
+        return settings;
+    }
+}

@@ -1,0 +1,183 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.encryption.SecretsRoutes;
+import io.trireme.deploy.encryption.SecretsStatus;
+import io.trireme.deploy.encryption.SecretsStatus.Progress;
+import io.trireme.deploy.pki.EncryptionKey;
+import io.trireme.deploy.status.ServerStatus;
+import io.trireme.deploy.status.StatusReader;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+
+/** Encryption at rest. The servers do the work, so the command can be stopped at any time. */
+@Command(
+        name = "secrets",
+        description = "Shows and rotates the encryption of Secrets at rest.",
+        mixinStandardHelpOptions = true)
+public final class SecretsCommand implements Runnable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL = Duration.ofMillis(250);
+
+    @Spec private CommandSpec spec;
+    @Mixin private RunningCluster cluster;
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(spec.commandLine().getOut());
+    }
+
+    @Command(
+            name = "status",
+            description = {
+                "Shows the keys in use and each server's progress.",
+                "Exits with 1 if Secrets are not encrypted, or a rotation has not finished."
+            },
+            mixinStandardHelpOptions = true)
+    int status(@Mixin ReportFormat output, @Mixin TimeoutOption timeout)
+            throws IOException, InterruptedException {
+        try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
+            SecretsStatus status = read(reader, reader.read().servers());
+            print(status, output);
+            return status.encrypted() && status.progress() == Progress.done ? 0 : 1;
+        }
+    }
+
+    @Command(
+            name = "rotate",
+            description = {
+                "Encrypts all Secrets with a new data key, and erases the old values.",
+                "It turns encryption on in a cluster that has no key. The servers finish the",
+                "rotation if this command is stopped; one that is down catches up by itself."
+            },
+            mixinStandardHelpOptions = true)
+    int rotate(
+            @Option(
+                            names = "--new-key",
+                            description =
+                                    "also add a new key to encryption.key on every server, and change to it; all servers must be up")
+                    boolean newKey,
+            @Option(
+                            names = "--wait",
+                            paramLabel = "DURATION",
+                            defaultValue = "10m",
+                            converter = TimeoutOption.Converter.class,
+                            description =
+                                    "how long to wait for the rotation (default: ${DEFAULT-VALUE})")
+                    Duration wait,
+            @Mixin ReportFormat output,
+            @Mixin TimeoutOption timeout)
+            throws IOException, InterruptedException {
+        try (var reader = cluster.statusReader(timeout.orElse(TIMEOUT))) {
+            List<ServerStatus> servers = reader.read().servers();
+            SecretsStatus before = read(reader, servers);
+            if (before.reason().equals(SecretsStatus.VERSION_TOO_LOW)) {
+                throw new IOException(before.reason());
+            }
+            String keyId = newKey || before.needsKey() ? distributeKey(reader, servers) : "";
+            long generation =
+                    reader.call(responding(servers).getFirst(), "POST", SecretsRoutes.ROTATE, keyId)
+                            .required("generation")
+                            .asLong();
+            progress("Rotation " + generation + " has begun.");
+            print(await(reader, wait), output);
+            return 0;
+        }
+    }
+
+    /** A key that reaches only some servers stays unused. */
+    private String distributeKey(StatusReader reader, List<ServerStatus> servers)
+            throws IOException, InterruptedException {
+        for (ServerStatus server : servers) {
+            if (server.raft().isEmpty()) {
+                throw new IOException(
+                        "a new encryption key must reach every server; %s: %s"
+                                .formatted(server.name(), server.reason()));
+            }
+        }
+        var key = EncryptionKey.generate();
+        for (ServerStatus server : servers) {
+            var _ = reader.call(server, "POST", SecretsRoutes.KEYS, key.base64());
+        }
+        progress(
+                "Added the key %s to %s on every server. Keep a copy of that file: new backups need it."
+                        .formatted(key.id(), EncryptionKey.FILE_NAME));
+        return key.id();
+    }
+
+    /** Waits until the rotation is done on every server that responds. */
+    private static SecretsStatus await(StatusReader reader, Duration limit)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        while (true) {
+            String pending;
+            try {
+                List<ServerStatus> servers = reader.read().servers();
+                var up = responding(servers).stream().map(ServerStatus::name).toList();
+                SecretsStatus status = read(reader, servers);
+                if (status.progress() != Progress.rewriting
+                        && status.servers().stream()
+                                .allMatch(one -> one.erased() || !up.contains(one.name()))) {
+                    return status;
+                }
+                pending = "it is still " + status.progress();
+            } catch (IOException e) {
+                pending = e.getMessage();
+            }
+            if (System.nanoTime() - start > limit.toNanos()) {
+                throw new IOException(
+                        "the rotation has not finished (%s); the servers continue it, see trireme secrets status"
+                                .formatted(pending));
+            }
+            Thread.sleep(POLL);
+        }
+    }
+
+    private static SecretsStatus read(StatusReader reader, List<ServerStatus> servers)
+            throws IOException, InterruptedException {
+        ServerStatus server = responding(servers).getFirst();
+        if (server.versions().filter(versions -> versions.server() == 1).isPresent()) {
+            throw new IOException(SecretsStatus.VERSION_TOO_LOW);
+        }
+        return JsonMapper.shared()
+                .treeToValue(
+                        reader.call(server, "GET", SecretsRoutes.STATUS, ""), SecretsStatus.class);
+    }
+
+    /** The servers that responded, the ready ones first. */
+    private static List<ServerStatus> responding(List<ServerStatus> servers) throws IOException {
+        var up =
+                servers.stream()
+                        .filter(server -> server.raft().isPresent())
+                        .sorted((one, other) -> Boolean.compare(other.ready(), one.ready()))
+                        .toList();
+        if (up.isEmpty()) {
+            throw new IOException("no server responded; see trireme status");
+        }
+        return up;
+    }
+
+    private void progress(String message) {
+        spec.commandLine().getErr().println(message);
+        spec.commandLine().getErr().flush();
+    }
+
+    private void print(SecretsStatus status, ReportFormat output) {
+        PrintWriter out = spec.commandLine().getOut();
+        if (output.isJson()) {
+            output.print(out, status);
+        } else {
+            SecretsText.print(out, status);
+        }
+    }
+}
