@@ -60,6 +60,10 @@ import javax.net.ssl.SSLContext;
 /** TLS, authentication and authorization. The tests of module deploy cover logs and streams. */
 final class KubeletServerIT {
     private final TestPki pki = new TestPki("CN=cluster");
+
+    /** One certificate, because its hash is part of the user whose decisions are cached. */
+    private final TestPki.Identity reader = pki.client("CN=joe,O=readers");
+
     private final AtomicReference<Optional<KeyMaterial>> certificate =
             new AtomicReference<>(Optional.of(material(pki.server())));
     private final List<String> problems = new CopyOnWriteArrayList<>();
@@ -198,7 +202,7 @@ final class KubeletServerIT {
     }
 
     private String getAsReader(String path) throws Exception {
-        return get(pki.clientTls(pki.client("CN=joe,O=readers")), path, "");
+        return get(pki.clientTls(reader), path, "");
     }
 
     private Object servedCertificate() throws Exception {
