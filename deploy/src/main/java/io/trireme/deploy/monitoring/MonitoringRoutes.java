@@ -40,9 +40,8 @@ public record MonitoringRoutes(
     private static final Pattern NODE_METRICS =
             Pattern.compile("nodes/([^/]+)(/metrics(?:/cadvisor|/probes|/resource)?)");
 
-    /** {@code /metrics/resource} would repeat two series of cAdvisor. */
-    private static final List<String> SCRAPED =
-            List.of("/metrics", "/metrics/cadvisor", "/metrics/probes");
+    /** The paths below {@code /metrics}. {@code /resource} would repeat two series of cAdvisor. */
+    private static final List<String> SCRAPED = List.of("", "/cadvisor", "/probes");
 
     private static final int RESPONSE_BYTES_MAX = 16 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -108,12 +107,13 @@ public record MonitoringRoutes(
         var targets = JsonNodeFactory.instance.arrayNode();
         for (ObjectNode node : objects.list(NODES, "")) {
             String name = node.at("/metadata/name").asString("");
-            for (String path : hasKubelet(node) ? SCRAPED : List.<String>of()) {
+            String metrics = "/trireme/v1/monitoring/nodes/%s/metrics".formatted(name);
+            for (String suffix : hasKubelet(node) ? SCRAPED : List.<String>of()) {
                 add(targets, api)
-                        .put("__metrics_path__", PREFIX + "nodes/" + name + path)
+                        .put("__metrics_path__", metrics + suffix)
                         .put("instance", name)
                         .put("node", name)
-                        .put("metrics_path", path);
+                        .put("metrics_path", "/metrics" + suffix);
             }
         }
         return targets;

@@ -1,5 +1,6 @@
 package io.trireme.deploy.embedded;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,6 +29,7 @@ import java.net.URISyntaxException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +49,7 @@ final class RouteAccessIT {
     private static final Path TABLE = Path.of("src/test/resources/route-access.txt");
     private static final String RBAC =
             "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings";
+    private static final String METRICS = "/apis/metrics.k8s.io/v1beta1";
     private static final String NO_MATCH = "?labelSelector=%3D%3D";
 
     private final List<HttpTransport> transports = new ArrayList<>();
@@ -82,6 +85,10 @@ final class RouteAccessIT {
             // The row of a discovery document or a single check stands for all of its kind.
             probePath(path.replaceFirst("^(/apis|/healthz|/livez|/readyz)/.+", "$1/*"), path);
         }
+        // The root does not list aggregated APIs.
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> admin.call(ApiCall.get(METRICS)).success());
+        probeResources(METRICS);
         for (String path : paths) {
             if (!path.endsWith("*")) {
                 probePath(path, path);

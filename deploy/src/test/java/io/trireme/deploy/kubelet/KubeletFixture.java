@@ -26,6 +26,7 @@ import io.trireme.node.kubelet.server.KeyMaterial;
 import io.trireme.node.kubelet.server.KubeletReports;
 import io.trireme.node.kubelet.server.KubeletServer;
 import io.trireme.node.kubelet.server.KubeletServerConfig;
+import io.trireme.node.kubelet.stats.NodeStatistics;
 
 import org.junit.jupiter.api.function.Executable;
 
@@ -109,8 +110,12 @@ final class KubeletFixture implements AutoCloseable, RunningPods {
                         new InetSocketAddress(loopback, 0),
                         Files.readAllBytes(node.ca()),
                         () -> Optional.of(serving));
-        // The tests ask for neither statistics nor the configuration.
-        var reports = new KubeletReports(null, List::of, null, null);
+        // The tests ask for neither the pod's statistics nor the configuration.
+        var sources =
+                new NodeStatistics.Sources(
+                        "n1", Path.of("/"), directory, containerd.runtime(), List::of, null);
+        var statistics = own(new NodeStatistics(sources, InstantSource.system(), System::nanoTime));
+        var reports = new KubeletReports(null, List::of, statistics, null);
         server = own(KubeletServer.open(config, context, containerd.runtime(), this, reports));
         own(LogRotator.open(containerd.runtime(), InstantSource.system(), Duration.ofMillis(300)));
 

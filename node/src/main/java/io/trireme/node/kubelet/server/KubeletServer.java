@@ -49,7 +49,7 @@ public final class KubeletServer implements AutoCloseable {
                                 System::nanoTime),
                         new Authorizer(node.nodeName(), reviews, System::nanoTime),
                         pods,
-                        new StatusEndpoints(pods, reports.healthProblems(), node.metrics()),
+                        new StatusEndpoints(pods, reports, node.metrics()),
                         new StatsEndpoints(reports),
                         new LogsEndpoint(pods, runtime, node.clock()),
                         new StreamEndpoints(pods, runtime));

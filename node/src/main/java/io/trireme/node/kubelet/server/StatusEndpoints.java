@@ -20,13 +20,13 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /** {@code /pods}, {@code /healthz} and {@code /metrics}. */
 final class StatusEndpoints {
     private final RunningPods pods;
     private final HealthChecks health;
     private final MetricRegistry registry;
+    private final VolumeMetrics volumes;
     private final LabelledMetrics labelled = new LabelledMetrics();
     private final LabelledMetrics.Counter requests =
             labelled.counter(
@@ -35,12 +35,16 @@ final class StatusEndpoints {
                     "path",
                     "code");
 
-    StatusEndpoints(
-            RunningPods pods, Supplier<List<String>> healthProblems, MetricRegistry registry) {
+    StatusEndpoints(RunningPods pods, KubeletReports reports, MetricRegistry registry) {
         this.pods = pods;
         this.registry = registry;
+        this.volumes = new VolumeMetrics(reports.statistics());
         Readiness kubelet =
-                () -> new TreeMap<>(Map.of("kubelet", String.join("; ", healthProblems.get())));
+                () ->
+                        new TreeMap<>(
+                                Map.of(
+                                        "kubelet",
+                                        String.join("; ", reports.healthProblems().get())));
         this.health = new HealthChecks("healthz", List.of(kubelet));
     }
 
@@ -66,7 +70,7 @@ final class StatusEndpoints {
     }
 
     ApiReply metrics() {
-        byte[] text = PrometheusText.of(labelled, registry, List.of()).getBytes(UTF_8);
+        byte[] text = PrometheusText.of(labelled, registry, List.of(volumes)).getBytes(UTF_8);
         return new ApiReply.Full(
                 200, HttpHeaders.of("Content-Type", PrometheusText.CONTENT_TYPE), text);
     }

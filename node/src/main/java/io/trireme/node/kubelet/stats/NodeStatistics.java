@@ -1,6 +1,7 @@
 package io.trireme.node.kubelet.stats;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.client.ObjectKey;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.cgroup.CgroupPaths;
 
@@ -9,7 +10,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
@@ -124,6 +127,19 @@ public final class NodeStatistics implements SummaryProvider, AutoCloseable {
             }
         }
         return new MachineSample(proc.cores(), proc.memoryBytes(), samples);
+    }
+
+    /** The last measured usage of the claims that pods have mounted. It does not block. */
+    public Map<ObjectKey, FsStats> claims() {
+        var claims = new LinkedHashMap<ObjectKey, FsStats>();
+        for (Pod pod : sources.pods().get()) {
+            String namespace = pod.getMetadata().getNamespace();
+            for (VolumeStats volume : sources.directories().storageVolumes(pod)) {
+                volume.claimName()
+                        .ifPresent(name -> claims.put(new ObjectKey(namespace, name), volume.fs()));
+            }
+        }
+        return claims;
     }
 
     private Optional<CgroupSample> findSample(

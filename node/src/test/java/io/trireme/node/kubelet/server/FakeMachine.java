@@ -10,8 +10,10 @@ import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.probe.ProbeMetrics;
+import io.trireme.node.kubelet.stats.FsStats;
 import io.trireme.node.kubelet.stats.NodeStatistics;
 import io.trireme.node.kubelet.stats.PodDirectories;
+import io.trireme.node.kubelet.stats.VolumeStats;
 
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -205,6 +207,12 @@ final class FakeMachine implements PodDirectories, AutoCloseable {
     @Override
     public Optional<Path> findVolume(Pod pod, Volume volume) {
         return Optional.of(root.resolve("volumes").resolve(volume.getName()));
+    }
+
+    @Override
+    public List<VolumeStats> storageVolumes(Pod pod) {
+        return List.of(
+                new VolumeStats("data", Optional.of("db"), new FsStats(NOW, 6, 10, 4, 7, 9, 2)));
     }
 
     @Override

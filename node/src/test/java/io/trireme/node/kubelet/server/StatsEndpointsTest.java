@@ -12,6 +12,7 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.QueryParameters;
+import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.node.kubelet.server.FakeMachine.Layout;
 
 import org.junit.jupiter.api.AfterEach;
@@ -122,6 +123,25 @@ final class StatsEndpointsTest {
     }
 
     @Test
+    void claimHasVolumeMetrics() throws Exception {
+        start(Layout.V2);
+        assertEquals(
+                List.of(
+                        "available_bytes 6",
+                        "capacity_bytes 10",
+                        "used_bytes 4",
+                        "inodes 9",
+                        "inodes_free 7",
+                        "inodes_used 2"),
+                PrometheusText.of(new VolumeMetrics(machine.reports.statistics()))
+                        .replace("{namespace=\"shop\",persistentvolumeclaim=\"db\"}", "")
+                        .lines()
+                        .filter(line -> !line.startsWith("#"))
+                        .map(line -> line.replace("kubelet_volume_stats_", ""))
+                        .toList());
+    }
+
+    @Test
     void rateNeedsTwoReadingsAndIgnoresACounterReset() throws Exception {
         start(Layout.V2);
         String rate = CONTAINER + "/cpu/usageNanoCores";
@@ -185,9 +205,9 @@ final class StatsEndpointsTest {
         await().untilAsserted(
                         () -> {
                             var pod = summary("").at("/pods/0");
-                            assertEquals(2, pod.path("volume").size());
-                            assertEquals(2, pod.at("/volume/0/usedBytes").asLong(0) / mebibyte);
-                            assertEquals(4, pod.at("/volume/0/inodesUsed").asLong(0));
+                            assertEquals(3, pod.path("volume").size());
+                            assertEquals(2, pod.at("/volume/1/usedBytes").asLong(0) / mebibyte);
+                            assertEquals(4, pod.at("/volume/1/inodesUsed").asLong(0));
                             assertEquals(
                                     1, pod.at("/containers/0/logs/usedBytes").asLong(0) / mebibyte);
                             assertEquals(
