@@ -4,6 +4,7 @@ import static io.trireme.deploy.ReleasedSurfaceTest.RELEASE;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.client.tls.TlsContexts;
@@ -134,7 +135,22 @@ final class ReleasedDataIT {
                 }
             }
             await().atMost(LIMIT).untilAsserted(() -> assertReports(api));
+            assertMetricsApiWaitsForTheUpgrade(api);
         }
+    }
+
+    /** Servers of the release would respond with 404 to an API that this one advertises. */
+    private static void assertMetricsApiWaitsForTheUpgrade(Api api) throws Exception {
+        // The metrics server starts before the controllers.
+        await().atMost(LIMIT)
+                .until(
+                        () -> api.get("/metrics").lines(),
+                        lines ->
+                                lines.anyMatch(
+                                        line -> line.matches("leader_election_master_status.* 1")));
+        assertFalse(api.get("/apis").contains("metrics.k8s.io"));
+        api.post("/trireme/v1/upgrade");
+        await().atMost(LIMIT).until(() -> api.get("/apis").contains("metrics.k8s.io"));
     }
 
     private void assertReports(Api api) throws Exception {
@@ -189,6 +205,14 @@ final class ReleasedDataIT {
                             HttpRequest.newBuilder(URI.create(address + path)).build(),
                             HttpResponse.BodyHandlers.ofString())
                     .body();
+        }
+
+        void post(String path) throws IOException, InterruptedException {
+            var request =
+                    HttpRequest.newBuilder(URI.create(address + path))
+                            .POST(HttpRequest.BodyPublishers.noBody());
+            var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            assertEquals(200, response.statusCode(), response::body);
         }
     }
 }
