@@ -7,9 +7,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 
 /** The text of a file in {@code /proc} or a cgroup. Such a file can vanish at any moment. */
 record KernelFile(String text) {
+    private static final Pattern SPACES = Pattern.compile(" +");
+
     /** Empty if the file cannot be read: its cgroup is gone, or the kernel lacks the feature. */
     static Optional<KernelFile> find(Path file) {
         try {
@@ -38,14 +41,14 @@ record KernelFile(String text) {
     }
 
     static String[] words(String line) {
-        return line.strip().split(" +", -1);
+        return SPACES.split(line.strip(), -1);
     }
 
     /** The lines that begin with a name and a number. */
     Map<String, Long> numbers() {
         var numbers = new HashMap<String, Long>();
         text.lines()
-                .map(KernelFile::words)
+                .map(line -> SPACES.split(line, 3))
                 .filter(words -> words.length >= 2)
                 .forEach(words -> number(words[1]).ifPresent(n -> numbers.put(words[0], n)));
         return numbers;
