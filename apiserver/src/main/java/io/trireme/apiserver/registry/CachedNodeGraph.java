@@ -20,20 +20,21 @@ import io.trireme.store.StoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 
 /**
  * The Node authorizer's graph, laid over the watch caches.
  *
- * <p>The edges from a node to its pods are the pod cache's index by node, which the feed maintains
- * for kubelets' watches anyway. The edges from a pod, claim or volume are parsed by the first
- * decision that needs that version of it. So writes cost nothing extra, the graph is never behind
- * the caches, and a decision visits the pods of one node only.
+ * <p>Each node has the set of objects that its pods refer to, so a decision is a hash lookup. When
+ * a pod changes, the feed only drops its node's set. The node's next request rebuilds it from the
+ * pod cache's index by node, and parses just the versions that it has not seen.
  */
-final class CachedNodeGraph implements NodeGraph {
+final class CachedNodeGraph implements NodeGraph, WatchCache.GroupListener {
     private static final Logger log = LoggerFactory.getLogger(CachedNodeGraph.class);
     private static final GroupResource PODS = new GroupResource("", "pods");
     private static final String NODE_NAME = "spec.nodeName";
@@ -48,9 +49,28 @@ final class CachedNodeGraph implements NodeGraph {
     private final ParsedEdges claimEdges = new ParsedEdges(References::ofClaim);
     private final ParsedEdges volumeEdges = new ParsedEdges(References::ofVolume);
 
-    CachedNodeGraph(Map<GroupResource, WatchCache> caches, Listing listing) {
+    /** An entry is added before the pods are read, so a change in between removes it. */
+    private final Map<String, AtomicReference<Set<Reference>>> byNode = new ConcurrentHashMap<>();
+
+    private CachedNodeGraph(Map<GroupResource, WatchCache> caches, Listing listing) {
         this.caches = caches;
         this.listing = listing;
+    }
+
+    static NodeGraph over(Map<GroupResource, WatchCache> caches, Listing listing) {
+        var graph = new CachedNodeGraph(caches, listing);
+        Optional.ofNullable(caches.get(PODS)).ifPresent(pods -> pods.onGroupChange(graph));
+        return graph;
+    }
+
+    @Override
+    public void changed(String node) {
+        byNode.remove(node);
+    }
+
+    @Override
+    public void reloaded() {
+        byNode.clear();
     }
 
     @Override
@@ -79,21 +99,30 @@ final class CachedNodeGraph implements NodeGraph {
     }
 
     private boolean usedByPod(String node, Reference object) {
-        if (object.namespace().isEmpty()) {
-            return false;
-        }
-        for (var pod : pods(node, object.namespace())) {
-            if (podEdges.of(pod).contains(object)) {
-                return true;
+        return referencesOf(node).contains(object);
+    }
+
+    private Set<Reference> referencesOf(String node) {
+        var entry = byNode.computeIfAbsent(node, _ -> new AtomicReference<>());
+        var references = entry.get();
+        if (references == null) {
+            var pods = caches.get(PODS).snapshot().of(new Scope.Group(node, ""));
+            references =
+                    pods.stream()
+                            .flatMap(pod -> podEdges.of(pod).stream())
+                            .collect(Collectors.toUnmodifiableSet());
+            entry.set(references);
+            if (pods.isEmpty()) {
+                // No event would ever remove it, and a review can name any node.
+                byNode.remove(node, entry);
             }
         }
-        return false;
+        return references;
     }
 
     /** A volume's Secret may be in any namespace. */
     private boolean usedByVolume(String node, Reference secret) {
-        return pods(node, "").stream()
-                .flatMap(pod -> podEdges.of(pod).stream())
+        return referencesOf(node).stream()
                 .filter(claim -> claim.resource().equals(CLAIMS))
                 .anyMatch(claim -> volumeNeeds(claim, secret));
     }
@@ -104,10 +133,6 @@ final class CachedNodeGraph implements NodeGraph {
                 .filter(volume -> volume.resource().equals(VOLUMES))
                 .map(volume -> edges(volumeEdges, volume))
                 .anyMatch(needs -> needs.contains(claim) && needs.contains(secret));
-    }
-
-    private List<CachedObject> pods(String node, String namespace) {
-        return caches.get(PODS).snapshot().of(new Scope.Group(node, namespace));
     }
 
     private Set<Reference> edges(ParsedEdges parsed, Reference from) {

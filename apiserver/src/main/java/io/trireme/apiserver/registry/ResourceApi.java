@@ -143,7 +143,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
                                                 time));
         rbac = RbacIndex.open(reader);
         var listing = new Listing(store, feed, nanoTime);
-        var graph = new CachedNodeGraph(caches, listing);
+        var graph = CachedNodeGraph.over(caches, listing);
         var order = config.others().authorization();
         authorizer =
                 new Authorizer(rbac, feed::loaded)

@@ -8,8 +8,10 @@ import io.trireme.store.WatchEvent;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -22,6 +24,11 @@ public final class WatchCache {
     private final ObjectIndexer indexer;
     private final ReentrantLock lock = new ReentrantLock();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    private final List<GroupListener> groupListeners = new CopyOnWriteArrayList<>();
+
+    /** The feed's thread only: the groups that the changes being applied have touched. */
+    private final Set<String> changedGroups = new HashSet<>();
 
     /** Written under the lock, together with the events. */
     private volatile Snapshot present;
@@ -57,6 +64,20 @@ public final class WatchCache {
     public AutoCloseable onChange(Runnable action) {
         listeners.add(action);
         return () -> listeners.remove(action);
+    }
+
+    /** Is called on the feed's thread after the snapshot has changed, and must be short. */
+    public interface GroupListener {
+        /** An object with this value of the group field was added, changed or deleted. */
+        void changed(String group);
+
+        /** Any group may have changed. */
+        void reloaded();
+    }
+
+    /** Adds a listener for the life of this cache. */
+    public void onGroupChange(GroupListener listener) {
+        groupListeners.add(listener);
     }
 
     public CacheMemory memory() {
@@ -209,6 +230,8 @@ public final class WatchCache {
         } finally {
             lock.unlock();
         }
+        groupListeners.forEach(listener -> changedGroups.forEach(listener::changed));
+        changedGroups.clear();
         listeners.forEach(Runnable::run);
     }
 
@@ -284,6 +307,7 @@ public final class WatchCache {
 
     private void addGroups(List<Scope> scopes, CachedObject object) {
         String value = Snapshot.group(object, groupField().orElseThrow());
+        changedGroups.add(value);
         scopes.add(new Scope.Group(value, ""));
         if (!object.namespace().isEmpty()) {
             scopes.add(new Scope.Group(value, object.namespace()));
@@ -302,6 +326,7 @@ public final class WatchCache {
         } finally {
             lock.unlock();
         }
+        groupListeners.forEach(GroupListener::reloaded);
         listeners.forEach(Runnable::run);
     }
 
