@@ -162,11 +162,12 @@ final class RouteAccessIT {
         try (var files = Files.walk(root.resolve("io/trireme/deploy"))) {
             for (Path file : files.filter(one -> one.toString().endsWith(".class")).toList()) {
                 for (var constant : ClassFile.of().parse(file).constantPool()) {
+                    // A constant with \1 is the recipe of a string concatenation, not a route.
                     if (constant instanceof StringEntry text
-                            && text.stringValue().matches("/trireme/v1/.*[^/]")) {
+                            && text.stringValue().matches("/trireme/v1/[^\\x01]*[^/\\x01]")) {
                         paths.add(
                                 text.stringValue()
-                                        .replaceAll("\\(\\[\\^/]\\+\\)|%s|\\x01", "x")
+                                        .replaceAll("\\(\\[\\^/]\\+\\)|%s", "x")
                                         .replaceFirst("\\?.*", ""));
                     }
                 }
