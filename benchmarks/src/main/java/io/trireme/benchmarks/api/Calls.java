@@ -9,9 +9,11 @@ final class Calls {
     private static final int OK = 200;
     private static final int CREATED = 201;
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
+    private static final String SECRETS = "/api/v1/namespaces/default/secrets";
 
     private final HttpConnections connections;
     private final AtomicLong made = new AtomicLong();
+    private final AtomicLong secrets = new AtomicLong();
 
     Calls(HttpConnections connections) {
         this.connections = connections;
@@ -37,5 +39,29 @@ final class Calls {
                             + "\"}}";
             connections.post(client, CONFIG_MAPS, body, status -> end.ended(status != CREATED));
         };
+    }
+
+    /** Creates one Secret of 768 bytes of data. */
+    ClosedLoop.Call createSecret() {
+        String value = "eHh4".repeat(256);
+        return (client, end) -> {
+            String body =
+                    "{\"metadata\":{\"name\":\"made-"
+                            + secrets.incrementAndGet()
+                            + "\"},\"data\":{\"value\":\""
+                            + value
+                            + "\"}}";
+            connections.post(client, SECRETS, body, status -> end.ended(status != CREATED));
+        };
+    }
+
+    /** Reads the first Secret of {@link #createSecret}. */
+    ClosedLoop.Call getSecret() {
+        return (client, end) ->
+                connections.get(
+                        client,
+                        SECRETS + "/made-1",
+                        "application/json",
+                        status -> end.ended(status != OK));
     }
 }
