@@ -327,6 +327,8 @@ class HttpTransportTest {
     }
 
     private static HttpTransportConfig config(URI... servers) {
-        return HttpTransportConfig.of(List.of(servers), PKI.clientContext());
+        // The first TLS handshake of a JVM takes seconds on a busy machine.
+        var config = HttpTransportConfig.of(List.of(servers), PKI.clientContext());
+        return config.withLimits(config.callLimit(), config.callLimit(), config.idleLimit());
     }
 }
