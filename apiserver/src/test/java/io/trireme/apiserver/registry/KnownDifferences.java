@@ -11,12 +11,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What of one recording is known to differ, each with its reason. A file of {@code
  * known-differences} has a line for each reason, {@code 17.7#5f3a9c01 17.9#0b6e4d22: why}; with a
  * {@link Kind}'s words before the numbers. Behind a number stands the {@link AnswerPrint} of what
  * is answered instead, so that another difference is noticed. Everything else is equal.
+ *
+ * <p>A "sometimes" line is followed by indented regular expressions. The result must be equal, or
+ * each of its differences must match one of them.
  */
 public final class KnownDifferences {
     /** Whether the lists of differences and docs/conformance.md are to be written anew. */
@@ -72,17 +76,23 @@ public final class KnownDifferences {
      * @param numbers of requests, as {@link Transcript.Exchange#title()} has them, or other names
      *     without a space
      * @param prints of the answers, by number; none where each run answers otherwise
+     * @param allowed for {@link Kind#SOMETIMES}, patterns of the differences that may occur
      */
     public record Difference(
-            List<String> numbers, Map<String, String> prints, Kind kind, String reason) {
+            List<String> numbers,
+            Map<String, String> prints,
+            Kind kind,
+            String reason,
+            List<String> allowed) {
         public Difference {
+            allowed = List.copyOf(allowed);
             numbers = List.copyOf(numbers);
             prints = Map.copyOf(prints);
         }
 
         /** The same of some of the numbers. */
         private Difference of(List<String> some) {
-            return new Difference(some, prints, kind, reason);
+            return new Difference(some, prints, kind, reason, allowed);
         }
 
         /** The same with what is answered now. */
@@ -94,10 +104,19 @@ public final class KnownDifferences {
                     present.put(number, print);
                 }
             }
-            return new Difference(numbers, present, kind, reason);
+            return new Difference(numbers, present, kind, reason, allowed);
         }
 
-        static Difference parse(String line) {
+        private boolean allows(ReplayOutcome outcome) {
+            if (kind == Kind.SOMETIMES && outcome instanceof ReplayOutcome.Different(var why, _)) {
+                return why.lines().allMatch(line -> allowed.stream().anyMatch(line::matches));
+            }
+            return kind.allows(outcome);
+        }
+
+        /** Reads a line with its indented patterns. */
+        static Difference parse(String text) {
+            String line = text.lines().findFirst().orElseThrow();
             int colon = line.indexOf(": ");
             if (colon < 0) {
                 throw new IllegalArgumentException("no reason in: " + line);
@@ -113,7 +132,12 @@ public final class KnownDifferences {
                     prints.put(number, entry.substring(hash + 1));
                 }
             }
-            return new Difference(numbers, prints, kind, line.substring(colon + 2));
+            return new Difference(
+                    numbers,
+                    prints,
+                    kind,
+                    line.substring(colon + 2),
+                    text.lines().skip(1).map(String::strip).toList());
         }
 
         @Override
@@ -122,16 +146,21 @@ public final class KnownDifferences {
                     numbers.stream()
                             .map(one -> prints.containsKey(one) ? one + "#" + prints.get(one) : one)
                             .toList();
-            return kind.words + String.join(" ", entries) + ": " + reason;
+            var text = new StringBuilder(kind.words + String.join(" ", entries) + ": " + reason);
+            allowed.forEach(pattern -> text.append("\n    ").append(pattern));
+            return text.toString();
         }
     }
 
     public static KnownDifferences read(String topic) throws IOException {
         var file = FOLDER.resolve(topic + ".txt");
-        var lines = Files.exists(file) ? Files.readAllLines(file) : List.<String>of();
+        String text = Files.exists(file) ? Files.readString(file) : "";
         return new KnownDifferences(
                 file,
-                lines.stream().filter(line -> !line.isBlank()).map(Difference::parse).toList());
+                Stream.of(text.split("\n(?! )", -1))
+                        .filter(entry -> !entry.isBlank())
+                        .map(Difference::parse)
+                        .toList());
     }
 
     /** Those whose numbers begin so, for a part of a recording. */
@@ -202,7 +231,7 @@ public final class KnownDifferences {
 
     private boolean isExpected(String number, ReplayOutcome outcome) {
         return of(number)
-                .map(one -> one.kind().allows(outcome))
+                .map(one -> one.allows(outcome))
                 .orElse(outcome instanceof ReplayOutcome.Equal);
     }
 
@@ -269,7 +298,12 @@ public final class KnownDifferences {
         unexplained.forEach(
                 (kind, numbers) ->
                         lines.add(
-                                new Difference(List.copyOf(numbers), Map.of(), kind, NO_REASON)
+                                new Difference(
+                                                List.copyOf(numbers),
+                                                Map.of(),
+                                                kind,
+                                                NO_REASON,
+                                                List.of())
                                         .withAnswers(outcomes)
                                         .toString()));
         if (lines.isEmpty()) {

@@ -129,8 +129,8 @@ public final class Placeholders {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(json.getBytes(UTF_8));
     }
 
-    /** As {@link #difference}, but what differs teaches no value. */
-    public Optional<String> firstDifference(JsonNode expected, JsonNode actual) {
+    /** The differences, one per line. Placeholders are learned only if there is none. */
+    public Optional<String> difference(JsonNode expected, JsonNode actual) {
         return attempt(() -> difference(expected, actual, ""), Optional::isEmpty);
     }
 
@@ -145,57 +145,63 @@ public final class Placeholders {
         return outcome;
     }
 
-    /** Whether an answer is the recorded one; the first difference if not. */
+    /** The differences between a response and the recorded one, one per line; empty if none. */
     Optional<String> difference(JsonNode expected, JsonNode actual, String path) {
+        var found = new ArrayList<String>();
+        compare(expected, actual, path, found);
+        return found.isEmpty() ? Optional.empty() : Optional.of(String.join("\n", found));
+    }
+
+    private void compare(JsonNode expected, JsonNode actual, String path, List<String> found) {
         if (expected.isObject() && actual.isObject()) {
-            var names = new HashSet<String>();
-            for (var field : expected.properties()) {
-                // Owners' fields name keys of lists, and so uids.
-                String name = fill(field.getKey(), _ -> Optional.empty()).orElse(field.getKey());
-                names.add(name);
-                var other = actual.get(name);
-                if (other == null) {
-                    return Optional.of(path + "." + name + " is missing");
-                }
-                var inside = difference(field.getValue(), other, path + "." + name);
-                if (inside.isPresent()) {
-                    return inside;
-                }
-            }
-            for (var field : actual.properties()) {
-                if (!names.contains(field.getKey())) {
-                    return Optional.of(
-                            path + "." + field.getKey() + " is not expected: " + field.getValue());
-                }
-            }
-            return ordered ? disorder(expected, actual, path) : Optional.empty();
-        }
-        if (clockGoes && path.endsWith(".managedFields")) {
-            return difference(byManager(expected), byManager(actual), path + ".byManager");
-        }
-        if (expected.isArray() && actual.isArray()) {
+            compareObjects(expected, actual, path, found);
+        } else if (clockGoes && path.endsWith(".managedFields")) {
+            compare(byManager(expected), byManager(actual), path + ".byManager", found);
+        } else if (expected.isArray() && actual.isArray()) {
             if (expected.size() != actual.size()) {
-                return Optional.of(
-                        path + " has " + actual.size() + " not " + expected.size() + " elements");
+                found.add(path + " has " + actual.size() + " not " + expected.size() + " elements");
+                return;
             }
             for (int i = 0; i < expected.size(); i++) {
-                var inside = difference(expected.get(i), actual.get(i), path + "[" + i + "]");
-                if (inside.isPresent()) {
-                    return inside;
-                }
+                compare(expected.get(i), actual.get(i), path + "[" + i + "]", found);
             }
-            return Optional.empty();
+        } else if (!sameValue(expected, actual, path)) {
+            found.add(path + ": expected " + expected + " but was " + actual);
         }
-        // The cells of a Table tell ages, and no time passes here.
+    }
+
+    private void compareObjects(
+            JsonNode expected, JsonNode actual, String path, List<String> found) {
+        int before = found.size();
+        var names = new HashSet<String>();
+        for (var field : expected.properties()) {
+            // Managed fields name the keys of lists, and so uids.
+            String name = fill(field.getKey(), _ -> Optional.empty()).orElse(field.getKey());
+            names.add(name);
+            if (actual.has(name)) {
+                compare(field.getValue(), actual.get(name), path + "." + name, found);
+            } else {
+                found.add(path + "." + name + " is missing");
+            }
+        }
+        for (var field : actual.properties()) {
+            if (!names.contains(field.getKey())) {
+                found.add(path + "." + field.getKey() + " is not expected: " + field.getValue());
+            }
+        }
+        if (ordered && found.size() == before) {
+            disorder(expected, actual, path).ifPresent(found::add);
+        }
+    }
+
+    private boolean sameValue(JsonNode expected, JsonNode actual, String path) {
+        // The cells of a Table show ages, and no time passes here.
         boolean ages = path.contains(".cells[") && isAge(expected) && isAge(actual);
         boolean texts =
                 expected.isString()
                         && (actual.isString() || actual.isNumber())
                         && matches(expected.asString(), actual.asString());
-        boolean same = ages || texts || Trees.same(expected, actual);
-        return same
-                ? Optional.empty()
-                : Optional.of(path + ": expected " + expected + " but was " + actual);
+        return ages || texts || Trees.same(expected, actual);
     }
 
     /** Of names that hold a uid the order is another one each time. */

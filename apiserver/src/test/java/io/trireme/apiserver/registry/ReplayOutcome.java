@@ -5,7 +5,7 @@ public sealed interface ReplayOutcome {
     record Equal() implements ReplayOutcome {}
 
     /**
-     * @param why the first difference
+     * @param why the differences, one per line
      * @param print of the whole answer, by which another one is noticed; empty if each run has its
      *     own
      */
@@ -23,6 +23,9 @@ public sealed interface ReplayOutcome {
     record PassedOver(String why) implements ReplayOutcome {}
 
     default ReplayOutcome and(ReplayOutcome other) {
+        if (this instanceof Different(var why, var print) && other instanceof Different more) {
+            return new Different(why + "\n" + more.why(), print);
+        }
         return this instanceof Equal ? other : this;
     }
 }

@@ -6,6 +6,7 @@ import io.trireme.api.codec.Json;
 import io.trireme.apiserver.HttpHeaders;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -230,13 +231,18 @@ public final class TranscriptReplay implements AutoCloseable {
             return new ReplayOutcome.Different(
                     "expected " + expected.size() + " events but were " + lines);
         }
+        var differences = new ArrayList<String>();
         for (int i = 0; i < lines.size(); i++) {
             if (answers.compareJson(expected.get(i), lines.get(i))
                     instanceof ReplayOutcome.Different(var why, _)) {
-                return new ReplayOutcome.Different("event " + i + why);
+                for (String difference : why.split("\n", -1)) {
+                    differences.add("event " + i + difference);
+                }
             }
         }
-        return new ReplayOutcome.Equal();
+        return differences.isEmpty()
+                ? new ReplayOutcome.Equal()
+                : new ReplayOutcome.Different(String.join("\n", differences));
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * What came of a scenario, each thing under its name: of {@code Deployment/web} what it was at the
@@ -119,9 +120,10 @@ record Facts(
                                         expected.stream()
                                                 .noneMatch(line -> placeholders.matches(line, one)))
                         .toList();
-        return missing.isEmpty() && surplus.isEmpty()
-                ? Optional.empty()
-                : Optional.of("missing " + missing + ", not expected " + surplus);
+        return Stream.concat(
+                        missing.stream().map(line -> "missing: " + line),
+                        surplus.stream().map(line -> "not expected: " + line))
+                .reduce((one, other) -> one + "\n" + other);
     }
 
     private static Optional<String> difference(
@@ -135,7 +137,7 @@ record Facts(
             Optional<String> first = Optional.empty();
             boolean found = false;
             for (int i = 0; i < rest.size() && !found; i++) {
-                var difference = placeholders.firstDifference(one, shaped(rest.get(i), one));
+                var difference = placeholders.difference(one, shaped(rest.get(i), one));
                 found = difference.isEmpty();
                 if (found) {
                     rest.remove(i);
