@@ -1,5 +1,7 @@
 package io.trireme.api.cel;
 
+import io.trireme.api.names.Url;
+
 /**
  * What calls cost when they are made: cel-go's prices and those of Kubernetes' own functions. All
  * depend on the sizes of the arguments only and are paid before the call; {@code join} pays for its

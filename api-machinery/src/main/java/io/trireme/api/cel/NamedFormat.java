@@ -1,12 +1,10 @@
 package io.trireme.api.cel;
 
 import io.trireme.api.names.Names;
-import io.trireme.api.text.GoText;
+import io.trireme.api.names.Url;
+import io.trireme.api.names.UrlFormatException;
+import io.trireme.api.text.StringFormats;
 
-import java.time.DateTimeException;
-import java.time.LocalDate;
-import java.time.OffsetDateTime;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -50,9 +48,13 @@ record NamedFormat(String name, int patternSize, Function<String, List<String>> 
                 "uuid",
                 60,
                 text -> unless(UUID.matcher(text).matches(), "does not match the UUID format"));
-        add(all, "byte", 80, text -> unless(base64(text), "invalid base64"));
-        add(all, "date", 80, text -> unless(date(text), "invalid date"));
-        add(all, "datetime", 80, text -> unless(dateTime(text), "invalid datetime"));
+        add(all, "byte", 80, text -> unless(StringFormats.isBase64(text), "invalid base64"));
+        add(all, "date", 80, text -> unless(StringFormats.isDate(text), "invalid date"));
+        add(
+                all,
+                "datetime",
+                80,
+                text -> unless(StringFormats.isDateTime(text), "invalid datetime"));
         return Collections.unmodifiableMap(all);
     }
 
@@ -79,35 +81,11 @@ record NamedFormat(String name, int patternSize, Function<String, List<String>> 
     }
 
     private static List<String> uri(String text) {
-        return unless(
-                Url.parse(text).isPresent(),
-                "parse " + GoText.quoted(text) + ": invalid URI for request");
-    }
-
-    private static boolean base64(String text) {
         try {
-            Base64.getDecoder().decode(text);
-            return !text.isEmpty();
-        } catch (IllegalArgumentException _) {
-            return false;
-        }
-    }
-
-    private static boolean date(String text) {
-        try {
-            LocalDate.parse(text);
-            return text.length() == 10;
-        } catch (DateTimeException _) {
-            return false;
-        }
-    }
-
-    private static boolean dateTime(String text) {
-        try {
-            OffsetDateTime.parse(text.replace(' ', 'T'));
-            return true;
-        } catch (DateTimeException _) {
-            return false;
+            Url.parseRequestUri(text);
+            return List.of();
+        } catch (UrlFormatException e) {
+            return List.of(e.getMessage());
         }
     }
 

@@ -2,6 +2,7 @@ package io.trireme.api.cel;
 
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.IpRange;
+import io.trireme.api.names.Url;
 import io.trireme.api.quantity.Quantity;
 
 import java.time.Duration;

@@ -41,6 +41,32 @@ public final class ValueCheck {
             StructuralSchema schema, ObjectNode object, Optional<ObjectNode> before) {
         var found = new Findings("");
         new ValueCheck().value(schema.declaration(), object, before.orElse(null), "", found);
+        return withStructure(schema, object, before, found);
+    }
+
+    /**
+     * As {@link #check} for a write to the status subresource, whose messages have paths below it.
+     */
+    public static List<FieldError> checkStatus(
+            StructuralSchema schema, ObjectNode object, ObjectNode before) {
+        var found = new Findings("status");
+        if (object.has("status")) {
+            new ValueCheck()
+                    .value(
+                            schema.declaration().path("properties").path("status"),
+                            object.get("status"),
+                            before.get("status"),
+                            "",
+                            found);
+        }
+        return withStructure(schema, object, Optional.of(before), found);
+    }
+
+    private static List<FieldError> withStructure(
+            StructuralSchema schema,
+            ObjectNode object,
+            Optional<ObjectNode> before,
+            Findings found) {
         var errors = new ArrayList<>(found.errors());
         EmbeddedCheck.check(schema, object, "", errors);
         var twice = ListCheck.check(schema, object);
@@ -252,11 +278,9 @@ public final class ValueCheck {
                     path,
                     Integer.toString(object.size()),
                     "should have at least " + min.get() + " properties");
-            return;
         }
         if (max.isPresent() && object.size() > max.get()) {
             found.add(FieldError.tooMany(found.field(path), object.size(), max.get()));
-            return;
         }
         var properties = SchemaKeys.named(schema, "properties");
         others(schema, properties.keySet(), object, before, path, found);

@@ -36,9 +36,9 @@ public final class KindRulesBuilder {
         }
     }
 
-    /** Gathers what a client should know of a new object, or of one that replaces another. */
+    /** Adds the warnings for a new object, or for one that replaces another. */
     public interface Advice {
-        void add(ObjectNode object, Optional<ObjectNode> before, List<String> warnings);
+        void add(ObjectNode object, Optional<ObjectNode> before, Warnings warnings);
     }
 
     /** Checks an update; the object has been prepared. */
@@ -53,7 +53,8 @@ public final class KindRulesBuilder {
     final List<BiConsumer<ObjectNode, Problems>> createChecks = new ArrayList<>();
     final List<UpdateCheck> updateChecks = new ArrayList<>();
     final List<UpdateCheck> statusChecks = new ArrayList<>();
-    Advice advice = (_, _, _) -> {};
+    final List<Advice> advice = new ArrayList<>();
+    BiConsumer<ObjectNode, Warnings> statusAdvice = (_, _) -> {};
     Consumer<ObjectNode> emptyFields = _ -> {};
     Function<String, List<String>> nameRule = NameRules.SUBDOMAIN;
     List<String> generationFields = List.of();
@@ -69,6 +70,7 @@ public final class KindRulesBuilder {
     final SortedMap<String, KindRules> subresources = new TreeMap<>();
     Set<String> disownedOnCreate = Set.of();
     boolean ownsWhatIsPutBack;
+    boolean unqualifiedFinalizers;
 
     /** Fields that are written even when empty; applied before the defaults. */
     public KindRulesBuilder emptyFields(Consumer<ObjectNode> step) {
@@ -118,8 +120,18 @@ public final class KindRulesBuilder {
         return this;
     }
 
-    public KindRulesBuilder warnings(Advice gathered) {
-        advice = gathered;
+    public KindRulesBuilder warnings(Advice step) {
+        advice.add(step);
+        return this;
+    }
+
+    /** Warnings that are the same on create and on update. */
+    public KindRulesBuilder warnings(BiConsumer<ObjectNode, Warnings> step) {
+        return warnings((object, _, warnings) -> step.accept(object, warnings));
+    }
+
+    public KindRulesBuilder statusWarnings(BiConsumer<ObjectNode, Warnings> step) {
+        statusAdvice = step;
         return this;
     }
 
@@ -156,6 +168,12 @@ public final class KindRulesBuilder {
     /** A create may bring a status (nodes register with theirs). */
     public KindRulesBuilder statusSetOnCreate() {
         statusSetOnCreate = true;
+        return this;
+    }
+
+    /** Finalizers need no path. */
+    public KindRulesBuilder unqualifiedFinalizers() {
+        unqualifiedFinalizers = true;
         return this;
     }
 

@@ -10,7 +10,9 @@ import tools.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -139,15 +141,22 @@ public final class ObjectMetaRules {
                                     + controller
                                     + " and "
                                     + named);
+                } else {
+                    controller = named;
                 }
-                controller = named;
             }
         }
     }
 
     private static void checkOwner(ObjectNode owner, String field, Problems problems) {
         String apiVersion = Fields.text(owner, "apiVersion");
-        if (apiVersion.isEmpty()) {
+        String[] parts = apiVersion.split("/", -1);
+        // An owner that an earlier release stored must not block updates, such as a finalizer's
+        // removal.
+        boolean stored =
+                Fields.objects(problems.replaced(), "metadata", "ownerReferences").contains(owner);
+        if (apiVersion.isEmpty()
+                || (!stored && (parts.length > 2 || parts[parts.length - 1].isEmpty()))) {
             problems.invalid(field + ".apiVersion", apiVersion, "version must not be empty");
         }
         for (var name : List.of("kind", "name", "uid")) {
@@ -172,17 +181,41 @@ public final class ObjectMetaRules {
                     metadata.path("finalizers"),
                     "finalizer orphan and foregroundDeletion cannot be both set");
         }
+    }
+
+    /** Most built-in kinds take only finalizers with a domain and a path, or Kubernetes' own. */
+    static void checkFinalizerNames(ObjectNode object, Problems problems) {
+        var finalizers = Fields.strings(object, "metadata", "finalizers");
         for (int i = 0; i < finalizers.size(); i++) {
             String finalizer = finalizers.get(i);
-            if (Names.qualifiedName(finalizer).isEmpty()
-                    && finalizer.indexOf('/') < 0
-                    && !STANDARD_FINALIZERS.contains(finalizer)) {
+            if (isUnqualified(finalizer)) {
                 problems.invalid(
-                        field + "[" + i + "]",
+                        "metadata.finalizers[" + i + "]",
                         finalizer,
                         "name is neither a standard finalizer name nor is it fully qualified");
             }
         }
+    }
+
+    private static boolean isUnqualified(String finalizer) {
+        return finalizer.indexOf('/') < 0 && !STANDARD_FINALIZERS.contains(finalizer);
+    }
+
+    /** A custom resource may have unqualified finalizers; adding one gets a warning. */
+    public static List<String> finalizerWarnings(ObjectNode object, Optional<ObjectNode> before) {
+        var added = new TreeSet<>(Fields.strings(object, "metadata", "finalizers"));
+        before.ifPresent(
+                old -> Fields.strings(old, "metadata", "finalizers").forEach(added::remove));
+        return added.stream()
+                .filter(ObjectMetaRules::isUnqualified)
+                .map(
+                        finalizer ->
+                                "metadata.finalizers: "
+                                        + GoText.quoted(finalizer)
+                                        + ": prefer a domain-qualified finalizer name"
+                                        + (finalizer.contains(".") ? " including a path (/)" : "")
+                                        + " to avoid accidental conflicts with other finalizer writers")
+                .toList();
     }
 
     /**

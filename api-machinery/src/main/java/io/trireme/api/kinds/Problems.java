@@ -33,7 +33,7 @@ public final class Problems {
     /**
      * @param replaced the object as it was before an update
      */
-    Problems(JsonNode replaced) {
+    public Problems(JsonNode replaced) {
         this.replaced = replaced;
     }
 

@@ -1,6 +1,7 @@
 package io.trireme.api.kinds;
 
 import io.trireme.api.status.FieldError;
+import io.trireme.api.status.Verdict;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -91,6 +92,7 @@ final class SteppedKindRules implements KindRules {
     public List<FieldError> validateCreate(ObjectNode object) {
         var problems = new Problems();
         ObjectMetaRules.check(object, steps.nameRule, problems);
+        checkFinalizerNames(object, problems);
         steps.checks.forEach(check -> check.accept(object, problems));
         steps.createChecks.forEach(check -> check.accept(object, problems));
         return problems.list();
@@ -100,6 +102,7 @@ final class SteppedKindRules implements KindRules {
     public List<FieldError> validateUpdate(ObjectNode object, ObjectNode before) {
         var problems = new Problems(before);
         ObjectMetaRules.checkUpdate(object, before, problems);
+        checkFinalizerNames(object, problems);
         steps.checks.forEach(check -> check.accept(object, problems));
         steps.updateChecks.forEach(check -> check.check(object, before, problems));
         return problems.list();
@@ -109,6 +112,7 @@ final class SteppedKindRules implements KindRules {
     public List<FieldError> validateStatusUpdate(ObjectNode object, ObjectNode before) {
         var problems = new Problems(before);
         ObjectMetaRules.checkUpdate(object, before, problems);
+        checkFinalizerNames(object, problems);
         steps.statusChecks.forEach(check -> check.check(object, before, problems));
         return problems.list();
     }
@@ -116,8 +120,18 @@ final class SteppedKindRules implements KindRules {
     @Override
     public List<String> warnings(ObjectNode object, Optional<ObjectNode> before) {
         var warnings = new ArrayList<String>();
-        steps.advice.add(object, before, warnings);
+        steps.advice.forEach(step -> step.add(object, before, new Warnings(warnings)));
         return warnings;
+    }
+
+    @Override
+    public Verdict judgeStatusUpdate(ObjectNode object, ObjectNode before) {
+        var errors = validateStatusUpdate(object, before);
+        var warnings = new ArrayList<String>();
+        if (errors.isEmpty()) {
+            steps.statusAdvice.accept(object, new Warnings(warnings));
+        }
+        return new Verdict(errors, warnings);
     }
 
     @Override
@@ -167,5 +181,11 @@ final class SteppedKindRules implements KindRules {
     @Override
     public boolean ownsWhatIsPutBack() {
         return steps.ownsWhatIsPutBack;
+    }
+
+    private void checkFinalizerNames(ObjectNode object, Problems problems) {
+        if (!steps.unqualifiedFinalizers) {
+            ObjectMetaRules.checkFinalizerNames(object, problems);
+        }
     }
 }

@@ -29,7 +29,7 @@ final class PriorityLevelCheck {
         boolean exempt = Fields.has(spec, "exempt");
         if (name.equals("exempt") != type.equals("Exempt")) {
             problems.invalid(
-                    "spec.type", type, "type must be 'Exempt' if and only if name is 'exempt'");
+                    "spec.type", type, "must be 'Exempt' if and only if `name` is 'exempt'");
         }
         switch (type) {
             case "Exempt" -> {
@@ -222,7 +222,7 @@ final class PriorityLevelCheck {
                 problems.duplicate(field, type);
             }
             if (type.isEmpty()) {
-                problems.required(field, "must not be empty");
+                problems.required(field);
             }
         }
     }

@@ -1,8 +1,12 @@
 package io.trireme.api.kinds.admission;
 
 import io.trireme.api.kinds.DefaultTable;
+import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.KindRules;
 import io.trireme.api.kinds.KindRulesBuilder;
+import io.trireme.api.kinds.Warnings;
+
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The kinds of admissionregistration.k8s.io: webhooks that are asked about writes, and policies
@@ -60,6 +64,8 @@ public final class AdmissionRules {
                 .generation("webhooks")
                 .checkCreate(WebhookCheck::create)
                 .checkUpdate(WebhookCheck::update)
+                .warnings(AdmissionRules::warn)
+                .unqualifiedFinalizers()
                 .updateNeedsVersion()
                 .build();
     }
@@ -73,6 +79,8 @@ public final class AdmissionRules {
                 .checkCreate(ValidatingPolicyCheck::create)
                 .checkUpdate(ValidatingPolicyCheck::update)
                 .checkStatusUpdate(ValidatingPolicyCheck::status)
+                .warnings(AdmissionRules::warn)
+                .unqualifiedFinalizers()
                 .updateNeedsVersion()
                 .build();
     }
@@ -84,6 +92,8 @@ public final class AdmissionRules {
                 .generation("spec")
                 .checkCreate(MutatingPolicyCheck::create)
                 .checkUpdate(MutatingPolicyCheck::update)
+                .warnings(AdmissionRules::warn)
+                .unqualifiedFinalizers()
                 .updateNeedsVersion()
                 .build();
     }
@@ -105,6 +115,17 @@ public final class AdmissionRules {
                 .shownFields(GROUP + kind)
                 .defaults(BINDING::apply)
                 .generation("spec")
+                .warnings(AdmissionRules::warn)
+                .unqualifiedFinalizers()
                 .updateNeedsVersion();
+    }
+
+    private static void warn(ObjectNode object, Warnings warnings) {
+        if (Fields.text(object, "metadata", "name").endsWith(".static.k8s.io")) {
+            warnings.add(
+                    "metadata.name",
+                    "names ending with \".static.k8s.io\" are reserved for static manifest-based"
+                            + " configurations and cannot be managed via the API");
+        }
     }
 }

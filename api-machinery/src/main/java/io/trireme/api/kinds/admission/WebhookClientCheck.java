@@ -3,6 +3,8 @@ package io.trireme.api.kinds.admission;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.Problems;
 import io.trireme.api.names.Names;
+import io.trireme.api.names.Url;
+import io.trireme.api.names.UrlFormatException;
 
 import tools.jackson.databind.JsonNode;
 
@@ -25,46 +27,42 @@ public final class WebhookClientCheck {
         }
     }
 
-    private static void url(String url, String field, Problems problems) {
+    private static void url(String text, String field, Problems problems) {
         String form = "; desired format: https://host[/path]";
-        int scheme = url.indexOf("://");
-        if (!url.startsWith("https://")) {
-            problems.invalid(
-                    field,
-                    scheme < 0 ? "" : url.substring(0, scheme),
-                    "'https' is the only allowed URL scheme" + form);
+        Url url;
+        try {
+            url = Url.parse(text);
+        } catch (UrlFormatException e) {
+            problems.required(field, "url must be a valid URL: " + e.getMessage() + form);
+            return;
         }
-        String rest = scheme < 0 ? "" : url.substring(scheme + 3);
-        String authority = rest.split("[/?#]", 2)[0];
-        if (authority.isEmpty()) {
+        if (!url.scheme().equals("https")) {
+            problems.invalid(field, url.scheme(), "'https' is the only allowed URL scheme" + form);
+        }
+        if (url.host().isEmpty()) {
             problems.invalid(field, "", "host must be specified" + form);
         }
-        if (authority.indexOf('@') >= 0) {
-            problems.invalid(
-                    field,
-                    authority.substring(0, authority.indexOf('@')),
-                    "user information is not permitted in the URL");
+        url.user()
+                .ifPresent(
+                        user ->
+                                problems.invalid(
+                                        field,
+                                        user,
+                                        "user information is not permitted in the URL"));
+        if (!url.fragment().isEmpty()) {
+            problems.invalid(field, url.fragment(), "fragments are not permitted in the URL");
         }
-        int fragment = rest.indexOf('#');
-        if (fragment >= 0) {
-            problems.invalid(
-                    field, rest.substring(fragment + 1), "fragments are not permitted in the URL");
-        }
-        int query = rest.indexOf('?');
-        if (query >= 0) {
-            problems.invalid(
-                    field,
-                    rest.substring(query + 1),
-                    "query parameters are not permitted in the URL");
+        if (!url.query().isEmpty()) {
+            problems.invalid(field, url.query(), "query parameters are not permitted in the URL");
         }
     }
 
     private static void service(JsonNode service, String field, Problems problems) {
         if (Fields.empty(service, "name")) {
-            problems.required(field + ".name", "service name is required");
+            problems.required(field + ".name");
         }
         if (Fields.empty(service, "namespace")) {
-            problems.required(field + ".namespace", "service namespace is required");
+            problems.required(field + ".namespace");
         }
         long port = Fields.number(service, "port");
         if (port < 1 || port > PORT_MAX) {

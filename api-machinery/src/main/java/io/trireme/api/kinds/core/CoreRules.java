@@ -82,6 +82,10 @@ public final class CoreRules {
                 .defaults(CoreRules::nodeDefaults)
                 .status(StatusMetadata.ALL_OPEN)
                 .statusSetOnCreate()
+                .onCreate(CoreRules::withoutDynamicConfig)
+                .onUpdate(CoreRules::keepDynamicConfig)
+                .onStatusUpdate(CoreRules::keepDynamicConfig)
+                .warnings(CoreWarnings::node)
                 .check(NodeCheck::check)
                 .checkUpdate(NodeCheck::update)
                 .checkStatusUpdate(NodeCheck::update)
@@ -119,6 +123,22 @@ public final class CoreRules {
         }
     }
 
+    /**
+     * Dynamic kubelet configuration has been removed; only Nodes that have its fields keep them.
+     */
+    private static void withoutDynamicConfig(ObjectNode node) {
+        keepDynamicConfig(node, node.objectNode());
+    }
+
+    private static void keepDynamicConfig(ObjectNode node, ObjectNode before) {
+        if (!Fields.has(before, "spec", "configSource")) {
+            Fields.child(node, "spec").remove("configSource");
+        }
+        if (!Fields.has(before, "status", "config")) {
+            Fields.child(node, "status").remove("config");
+        }
+    }
+
     public static KindRules configMap() {
         return new KindRulesBuilder()
                 .check(CoreCheck::configMap)
@@ -131,6 +151,7 @@ public final class CoreRules {
                 .defaults(CoreRules::secretDefaults)
                 .check(CoreCheck::secret)
                 .checkUpdate(CoreCheck::secretUpdate)
+                .warnings(CoreWarnings::secret)
                 .build();
     }
 
@@ -151,7 +172,15 @@ public final class CoreRules {
     }
 
     public static KindRules serviceAccount() {
-        return new KindRulesBuilder().build();
+        return new KindRulesBuilder()
+                .onCreate(CoreRules::secretNames)
+                .onUpdate((object, _) -> secretNames(object))
+                .build();
+    }
+
+    /** An account's Secrets are in its namespace, so only their names are kept. */
+    private static void secretNames(ObjectNode account) {
+        Fields.objects(account, "secrets").forEach(secret -> secret.retain("name"));
     }
 
     public static KindRules event() {
@@ -166,6 +195,7 @@ public final class CoreRules {
                             Fields.putIfAbsent(object, "reportingComponent", "");
                             Fields.putIfAbsent(object, "reportingInstance", "");
                         })
+                .unqualifiedFinalizers()
                 .check(EventCheck::check)
                 .updateMayCreate()
                 .build();
@@ -193,6 +223,7 @@ public final class CoreRules {
                 .emptyFields(object -> Fields.child(object, "spec"))
                 .onCreate(CoreRules::withoutCoordination)
                 .onUpdate((object, _) -> withoutCoordination(object))
+                .unqualifiedFinalizers()
                 .check(CoreCheck::lease)
                 .updateMayCreate()
                 .updateNeedsVersion()

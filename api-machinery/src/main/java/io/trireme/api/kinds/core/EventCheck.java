@@ -54,9 +54,9 @@ final class EventCheck {
         if (reported) {
             String reporter = Fields.text(event, "reportingComponent");
             if (reporter.isEmpty()) {
-                problems.required("reportingController");
+                problems.required("reportingComponent");
             }
-            problems.invalid("reportingController", reporter, Names.qualifiedName(reporter));
+            problems.invalid("reportingComponent", reporter, Names.qualifiedName(reporter));
             for (var field : List.of("reportingInstance", "action", "reason")) {
                 if (Fields.empty(event, field)) {
                     problems.required(field);

@@ -152,6 +152,10 @@ final class NodeCheck {
                     "spec.providerID",
                     "node updates may not change providerID except from \"\" to valid");
         }
+        if (!Fields.same(
+                Fields.at(node, "spec", "externalID"), Fields.at(before, "spec", "externalID"))) {
+            problems.forbidden("spec.externalID", "may not be updated");
+        }
         taints(node, problems);
     }
 }

@@ -193,7 +193,7 @@ final class QuotaCheck {
             problems.invalid(
                     field + ".operator",
                     operator,
-                    "must be 'Exist' when scope is any of ResourceQuotaScopeTerminating,"
+                    "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating,"
                             + " ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort,"
                             + " ResourceQuotaScopeNotBestEffort or"
                             + " ResourceQuotaScopeCrossNamespacePodAffinity");
@@ -213,7 +213,7 @@ final class QuotaCheck {
                     problems.invalid(
                             field + ".values",
                             expression.path("values"),
-                            "must be no value when `operator` is 'Exists' or 'DoesNotExist' for"
+                            "must be no value when `operator` is 'Exist' or 'DoesNotExist' for"
                                     + " scope selector");
                 }
             }

@@ -23,6 +23,7 @@ public final class QuotaRules {
                 .status(StatusMetadata.ALL_OPEN)
                 .check(QuotaCheck::quota)
                 .checkUpdate(QuotaCheck::quotaUpdate)
+                .warnings(CoreWarnings::quota)
                 .checkStatusUpdate(
                         (object, _, problems) -> QuotaCheck.quotaStatus(object, problems))
                 .build();

@@ -6,9 +6,14 @@ import io.trireme.api.kinds.KindRules;
 import io.trireme.api.kinds.KindRulesBuilder;
 import io.trireme.api.kinds.KindRulesBuilder.StatusMetadata;
 import io.trireme.api.kinds.KindRulesBuilder.UpdateCheck;
+import io.trireme.api.kinds.Warnings;
+import io.trireme.api.text.GoText;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
+
+import java.util.List;
+import java.util.Locale;
 
 /** The kinds of resource.k8s.io: devices that nodes offer, and claims to them. */
 public final class DeviceRules {
@@ -96,8 +101,33 @@ public final class DeviceRules {
         return new KindRulesBuilder()
                 .shownFields(RESOURCE + "ResourceSlice")
                 .generation("spec")
+                .defaults(DeviceRules::dropDisabledSliceFields)
+                .warnings(DeviceRules::warnOfDriverName)
                 .checkCreate(SliceCheck::slice)
                 .checkUpdate(SliceCheck::sliceUpdate)
                 .build();
+    }
+
+    /**
+     * Fields of DRANodeAllocatableResources and DRAListTypeAttributes, which are off by default.
+     */
+    private static void dropDisabledSliceFields(ObjectNode slice) {
+        for (var device : Fields.objects(slice, "spec", "devices")) {
+            device.remove("nodeAllocatableResourceMappings");
+            Fields.objects(device, "attributes")
+                    .forEach(
+                            value -> value.remove(List.of("ints", "bools", "strings", "versions")));
+        }
+    }
+
+    private static void warnOfDriverName(ObjectNode slice, Warnings warnings) {
+        String driver = Fields.text(slice, "spec", "driver");
+        if (!driver.equals(driver.toLowerCase(Locale.ROOT))) {
+            warnings.add(
+                    "spec.driver",
+                    "driver names should be lowercase; "
+                            + GoText.quoted(driver)
+                            + " contains uppercase characters");
+        }
     }
 }

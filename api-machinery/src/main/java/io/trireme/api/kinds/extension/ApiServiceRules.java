@@ -34,6 +34,7 @@ public final class ApiServiceRules {
                 .check(ApiServiceRules::check)
                 .checkStatusUpdate((object, _, problems) -> conditions(object, problems))
                 .updateNeedsVersion()
+                .unqualifiedFinalizers()
                 .build();
     }
 

@@ -2,13 +2,18 @@ package io.trireme.api.kinds.extension;
 
 import io.trireme.api.cel.CelCheck;
 import io.trireme.api.custom.SchemaCheck.RuleCheck;
+import io.trireme.api.custom.UnrecognizedFormats;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.KindRules;
 import io.trireme.api.kinds.KindRulesBuilder;
+import io.trireme.api.kinds.Warnings;
+import io.trireme.api.text.GoText;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** The kind CustomResourceDefinition. */
 public final class CustomDefinitionRules {
@@ -41,6 +46,8 @@ public final class CustomDefinitionRules {
                 .checkStatusUpdate(
                         (object, _, problems) ->
                                 new CustomDefinitionCheck(object, ruleCheck, problems).status())
+                .warnings(CustomDefinitionRules::warn)
+                .unqualifiedFinalizers()
                 .updateNeedsVersion()
                 // The stored versions are the server's to tell, whoever changes them.
                 .ownsWhatIsPutBack()
@@ -79,5 +86,27 @@ public final class CustomDefinitionRules {
                 return;
             }
         }
+    }
+
+    /** An update is warned only of the formats that it adds. */
+    private static void warn(ObjectNode object, Optional<ObjectNode> before, Warnings warnings) {
+        List<String> known =
+                before.map(CustomDefinitionRules::unrecognizedFormats).orElse(List.of());
+        for (String format : unrecognizedFormats(object)) {
+            if (!known.contains(format)) {
+                warnings.add("unrecognized format " + GoText.quoted(format));
+            }
+        }
+    }
+
+    private static List<String> unrecognizedFormats(ObjectNode definition) {
+        return Fields.objects(definition, "spec", "versions").stream()
+                .flatMap(
+                        version ->
+                                UnrecognizedFormats.in(
+                                        Fields.at(version, "schema", "openAPIV3Schema"))
+                                        .stream())
+                .distinct()
+                .toList();
     }
 }

@@ -22,6 +22,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The rules of the kind that one version of a CustomResourceDefinition makes. */
 public final class CustomResourceRules implements KindRules {
@@ -140,7 +141,8 @@ public final class CustomResourceRules implements KindRules {
             return problems.list();
         }
         ObjectMetaRules.check(object, NameRules.SUBDOMAIN, problems);
-        return withValues(object, Optional.empty(), problems).errors();
+        ValueCheck.check(schema, object, Optional.empty()).forEach(problems::add);
+        return withRules(object, Optional.empty(), problems).errors();
     }
 
     @Override
@@ -150,22 +152,40 @@ public final class CustomResourceRules implements KindRules {
 
     @Override
     public Verdict judgeUpdate(ObjectNode object, ObjectNode before) {
-        var problems = new Problems();
+        return checkUpdate(
+                object, before, () -> ValueCheck.check(schema, object, Optional.of(before)));
+    }
+
+    @Override
+    public List<String> warnings(ObjectNode object, Optional<ObjectNode> before) {
+        return ObjectMetaRules.finalizerWarnings(object, before);
+    }
+
+    private Verdict checkUpdate(
+            ObjectNode object, ObjectNode before, Supplier<List<FieldError>> values) {
+        var problems = new Problems(before);
         if (wrongType(object, problems)) {
             return Verdict.of(problems.list());
         }
         ObjectMetaRules.checkUpdate(object, before, problems);
-        return withValues(object, Optional.of(before), problems);
+        values.get().forEach(problems::add);
+        Verdict verdict = withRules(object, Optional.of(before), problems);
+        if (!verdict.errors().isEmpty()) {
+            return verdict;
+        }
+        var warnings = new ArrayList<>(verdict.warnings());
+        warnings.addAll(warnings(object, Optional.of(before)));
+        return new Verdict(List.of(), warnings);
     }
 
     @Override
     public List<FieldError> validateStatusUpdate(ObjectNode object, ObjectNode before) {
-        return validateUpdate(object, before);
+        return judgeStatusUpdate(object, before).errors();
     }
 
     @Override
     public Verdict judgeStatusUpdate(ObjectNode object, ObjectNode before) {
-        return judgeUpdate(object, before);
+        return checkUpdate(object, before, () -> ValueCheck.checkStatus(schema, object, before));
     }
 
     private boolean wrongType(ObjectNode object, Problems problems) {
@@ -186,10 +206,10 @@ public final class CustomResourceRules implements KindRules {
         }
     }
 
-    private Verdict withValues(ObjectNode object, Optional<ObjectNode> before, Problems problems) {
+    private Verdict withRules(ObjectNode object, Optional<ObjectNode> before, Problems problems) {
         // The order of Kubernetes is: values, replicas, embedded objects, lists; replicas come last
         // here, since the other three are one check.
-        ValueCheck.check(schema, object, before).forEach(problems::add);
+
         replicas(object, problems);
         var errors = new ArrayList<>(problems.list());
         if (!evaluation.hasRules()) {

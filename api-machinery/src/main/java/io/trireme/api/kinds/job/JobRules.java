@@ -6,7 +6,6 @@ import io.trireme.api.kinds.KindRules;
 import io.trireme.api.kinds.KindRulesBuilder;
 import io.trireme.api.kinds.KindRulesBuilder.StatusMetadata;
 import io.trireme.api.kinds.pod.PodSpecDefaults;
-import io.trireme.api.kinds.pod.PodWarnings;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -57,7 +56,7 @@ public final class JobRules {
                 .checkCreate(JobCheck::create)
                 .checkUpdate(JobCheck::update)
                 .checkStatusUpdate(JobStatusCheck::check)
-                .warnings(PodWarnings.ofNamedTemplate("spec.template"))
+                .warnings(JobWarnings.of("spec"))
                 .orphansDependents()
                 .build();
     }
@@ -78,7 +77,7 @@ public final class JobRules {
                 .generation("spec")
                 .checkCreate(CronJobCheck::create)
                 .checkUpdate(CronJobCheck::update)
-                .warnings(PodWarnings.ofNamedTemplate("spec.jobTemplate.spec.template"))
+                .warnings(JobWarnings.of("spec.jobTemplate.spec"))
                 .build();
     }
 

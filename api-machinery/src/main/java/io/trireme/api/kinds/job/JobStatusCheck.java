@@ -118,9 +118,7 @@ final class JobStatusCheck {
         if ((fieldChanged("startTime") || fieldChanged("completionTime"))
                 && isBefore(status.path("completionTime"), status.path("startTime"))) {
             problems.invalid(
-                    field,
-                    status.path("completionTime"),
-                    "completionTime cannot be set before startTime");
+                    field, status.path("completionTime"), "must be equal to or after `startTime`");
         }
     }
 
@@ -175,9 +173,7 @@ final class JobStatusCheck {
             shown.set("Succeeded", uncounted.get("succeeded"));
             shown.set("Failed", uncounted.get("failed"));
             problems.invalid(
-                    "status.uncountedTerminatedPods",
-                    shown,
-                    "uncountedTerminatedPods needs to be empty for finished job");
+                    "status.uncountedTerminatedPods", shown, "must be empty for finished job");
         }
     }
 
@@ -277,15 +273,15 @@ final class JobStatusCheck {
                 && Fields.has(before, "completionTime")
                 && fieldChanged("completionTime")) {
             problems.invalid(
-                    "status.completionTime",
-                    status.path("completionTime"),
-                    "completionTime cannot be mutated");
+                    "status.completionTime", status.path("completionTime"), Problems.IMMUTABLE);
         }
         if (Fields.has(before, "startTime")
                 && fieldChanged("startTime")
                 && !Fields.flag(spec, "suspend")) {
-            problems.required(
-                    "status.startTime", "startTime cannot be removed for unsuspended job");
+            problems.invalid(
+                    "status.startTime",
+                    status.path("startTime"),
+                    "field is immutable for unsuspended job once set");
         }
         boolean metBefore = isTrue(before, "SuccessCriteriaMet");
         boolean met = isTrue("SuccessCriteriaMet");

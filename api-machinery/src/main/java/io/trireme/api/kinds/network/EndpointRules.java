@@ -16,6 +16,7 @@ public final class EndpointRules {
         return new KindRulesBuilder()
                 .defaults(ports::apply)
                 .check(EndpointsCheck::check)
+                .warnings(NetworkWarnings::endpoints)
                 .updateMayCreate()
                 .build();
     }
@@ -36,6 +37,7 @@ public final class EndpointRules {
                 .generation("addressType", "endpoints", "ports", "metadata.labels")
                 .check(EndpointSliceCheck::check)
                 .checkUpdate(EndpointSliceCheck::update)
+                .warnings(NetworkWarnings::endpointSlice)
                 .build();
     }
 

@@ -2,6 +2,7 @@ package io.trireme.api.kinds.network;
 
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.Problems;
+import io.trireme.api.kinds.Warnings;
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.Names;
 
@@ -42,7 +43,7 @@ final class IngressCheck {
     }
 
     /** Only a new Ingress is told of. */
-    static void warn(ObjectNode object, Optional<ObjectNode> before, List<String> warnings) {
+    static void warn(ObjectNode object, Optional<ObjectNode> before, Warnings warnings) {
         if (before.isEmpty()
                 && Fields.has(object, "metadata", "annotations", CLASS_ANNOTATION)
                 && !Fields.has(object, "spec", "ingressClassName")) {

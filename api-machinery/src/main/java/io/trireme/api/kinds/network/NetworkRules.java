@@ -31,6 +31,7 @@ public final class NetworkRules {
                 .checkUpdate(IngressCheck::update)
                 .checkStatusUpdate(LoadBalancerCheck::ingressStatus)
                 .warnings(IngressCheck::warn)
+                .statusWarnings(NetworkWarnings::loadBalancer)
                 .build();
     }
 
@@ -100,6 +101,7 @@ public final class NetworkRules {
                 .generation("spec")
                 .checkCreate(NetworkPolicyCheck::create)
                 .checkUpdate(NetworkPolicyCheck::update)
+                .warnings(NetworkWarnings::networkPolicy)
                 .build();
     }
 

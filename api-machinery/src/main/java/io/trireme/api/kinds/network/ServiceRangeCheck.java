@@ -38,6 +38,7 @@ final class ServiceRangeCheck {
     }
 
     static void addressUpdate(ObjectNode object, ObjectNode before, Problems problems) {
+        address(object, problems);
         var parent = Fields.at(object, "spec", "parentRef");
         if (!Fields.same(parent, Fields.at(before, "spec", "parentRef"))) {
             problems.invalid(

@@ -46,12 +46,14 @@ public final class ServiceRules {
                         object -> {
                             clusterIps(object);
                             ofCluster.complete(object, Optional.empty());
+                            dropUnusedPolicy(object);
                         })
                 .onUpdate(
                         (object, before) -> {
                             clusterIps(object);
                             ServiceUpdate.complete(object, before);
                             ofCluster.complete(object, Optional.of(before));
+                            dropUnusedPolicy(object);
                         })
                 .nameRule(NameRules.LABEL)
                 .check(ofCluster::check)
@@ -59,52 +61,11 @@ public final class ServiceRules {
                 .checkUpdate(ServiceCheck::update)
                 .checkUpdate(ofCluster::checkUpdate)
                 .checkStatusUpdate(LoadBalancerCheck::serviceStatus)
-                .warnings(ServiceRules::warn)
+                .warnings(NetworkWarnings::service)
+                .statusWarnings(NetworkWarnings::loadBalancer)
                 .ownsWhatIsPutBack()
                 .updateMayCreate()
                 .build();
-    }
-
-    private static void warn(
-            ObjectNode service, Optional<ObjectNode> before, List<String> warnings) {
-        var spec = Fields.child(service, "spec");
-        boolean external = !Fields.empty(spec, "externalIPs");
-        if (Fields.has(service, "metadata", "annotations", ServiceCheck.TOPOLOGY_HINTS)) {
-            warnings.add(
-                    "annotation "
-                            + ServiceCheck.TOPOLOGY_HINTS
-                            + " is deprecated, please use "
-                            + ServiceCheck.TOPOLOGY_MODE
-                            + " instead");
-        }
-        if (Fields.text(spec, "clusterIP").equals("None")) {
-            if (!Fields.empty(spec, "loadBalancerIP")) {
-                warnings.add("spec.loadBalancerIP is ignored when spec.clusterIP is \"None\"");
-            }
-            if (external) {
-                warnings.add("spec.externalIPs is ignored when spec.clusterIP is \"None\"");
-            }
-            if (!Fields.text(spec, "sessionAffinity").equals("None")) {
-                warnings.add("spec.SessionAffinity is ignored for headless services");
-            }
-        }
-        boolean named = Fields.text(spec, "type").equals("ExternalName");
-        if (named && external) {
-            warnings.add("spec.externalIPs is ignored when spec.type is \"ExternalName\"");
-        }
-        if (!named && !Fields.empty(spec, "externalName")) {
-            warnings.add("spec.externalName is ignored when spec.type is not \"ExternalName\"");
-        }
-        if (external) {
-            warnings.add(
-                    "spec.externalIPs is deprecated and may no longer be implemented in some"
-                            + " clusters");
-        }
-        if (Fields.text(spec, "trafficDistribution").equals("PreferClose")) {
-            warnings.add(
-                    "spec.trafficDistribution: \"PreferClose\" is deprecated; use"
-                            + " \"PreferSameZone\"");
-        }
     }
 
     private static void applyDefaults(ObjectNode object) {
@@ -148,6 +109,12 @@ public final class ServiceRules {
             spec.putArray("clusterIPs").add(Fields.text(spec, "clusterIP"));
         } else if (Fields.empty(spec, "clusterIP") && !Fields.empty(spec, "clusterIPs")) {
             spec.put("clusterIP", Fields.strings(spec, "clusterIPs").getFirst());
+        }
+    }
+
+    private static void dropUnusedPolicy(ObjectNode object) {
+        if (Fields.text(object, "spec", "type").equals("ExternalName")) {
+            Fields.child(object, "spec").remove("internalTrafficPolicy");
         }
     }
 }

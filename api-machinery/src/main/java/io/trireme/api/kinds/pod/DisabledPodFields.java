@@ -9,7 +9,8 @@ import java.util.List;
 /**
  * Fields of pods that Kubernetes 1.36 knows and does not keep, because the features that they
  * belong to are off unless somebody turns them on: ContainerStopSignals, GenericWorkload,
- * ClusterTrustBundleProjection and PodCertificateRequest.
+ * ClusterTrustBundleProjection, PodCertificateRequest, ImageVolumeWithDigest and
+ * DRANodeAllocatableResources.
  */
 final class DisabledPodFields {
     private DisabledPodFields() {}
@@ -32,6 +33,20 @@ final class DisabledPodFields {
         for (var volume : Fields.objects(spec, "volumes")) {
             for (var source : Fields.objects(volume, "projected", "sources")) {
                 source.remove(List.of("clusterTrustBundle", "podCertificate"));
+            }
+        }
+    }
+
+    static void dropFromStatus(ObjectNode status) {
+        status.remove("nodeAllocatableResourceClaimStatuses");
+        for (var list :
+                List.of(
+                        "initContainerStatuses",
+                        "containerStatuses",
+                        "ephemeralContainerStatuses")) {
+            for (var container : Fields.objects(status, list)) {
+                Fields.objects(container, "volumeMounts")
+                        .forEach(mount -> mount.remove("volumeStatus"));
             }
         }
     }

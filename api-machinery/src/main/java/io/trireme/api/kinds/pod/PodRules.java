@@ -36,6 +36,7 @@ public final class PodRules {
                 .checkStatusUpdate(PodAnnotationCheck::checkChange)
                 .checkStatusUpdate(PodStatusCheck::check)
                 .warnings(PodWarnings::ofPod)
+                .statusWarnings(PodWarnings::ofStatus)
                 .gracefulDelete()
                 .subresource("ephemeralcontainers", PodParts.ephemeralContainers())
                 .subresource("resize", PodParts.resize())
@@ -59,6 +60,7 @@ public final class PodRules {
         }
         PodLevelResources.applyDefaults(spec);
         podAddresses(Fields.child(pod, "status"));
+        DisabledPodFields.dropFromStatus(Fields.child(pod, "status"));
         dropEmptyNames(spec);
     }
 

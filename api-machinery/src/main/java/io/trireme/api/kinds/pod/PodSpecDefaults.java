@@ -76,7 +76,7 @@ public final class PodSpecDefaults {
                     scaleIO.storageMode = "ThinProvisioned"
                     scaleIO.fsType = "xfs"
                     ephemeral.volumeClaimTemplate.metadata = {}
-                    ephemeral.volumeClaimTemplate.spec.resources = {}
+                    ephemeral.volumeClaimTemplate.spec+.resources = {}
                     ephemeral.volumeClaimTemplate.spec.volumeMode = "Filesystem"
                     """);
 
@@ -124,25 +124,16 @@ public final class PodSpecDefaults {
         for (var probe : List.of("livenessProbe", "readinessProbe", "startupProbe")) {
             PROBE.apply(container.path(probe));
         }
-        Fields.putIfAbsent(
-                container, "imagePullPolicy", pullPolicy(Fields.text(container, "image")));
+        if (Fields.empty(container, "imagePullPolicy")) {
+            container.put("imagePullPolicy", PullPolicy.of(Fields.text(container, "image")));
+        }
         Quantities.canonicalizeResources(container.path("resources"));
     }
 
     private static void imageVolume(ObjectNode volume) {
         if (volume.get("image") instanceof ObjectNode image) {
-            Fields.putIfAbsent(image, "pullPolicy", pullPolicy(Fields.text(image, "reference")));
+            Fields.putIfAbsent(image, "pullPolicy", PullPolicy.of(Fields.text(image, "reference")));
         }
-    }
-
-    /** An image without tag, or of the moving tag {@code latest}, is looked up each time. */
-    private static String pullPolicy(String image) {
-        if (image.contains("@")) {
-            return "IfNotPresent";
-        }
-        int colon = image.lastIndexOf(':');
-        boolean tagged = colon > image.lastIndexOf('/');
-        return !tagged || image.substring(colon + 1).equals("latest") ? "Always" : "IfNotPresent";
     }
 
     private static void hostPorts(ObjectNode spec) {

@@ -1,5 +1,6 @@
 package io.trireme.api.kinds.pod;
 
+import io.trireme.api.kinds.DeprecatedNodeLabels;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.KindRules;
 import io.trireme.api.kinds.KindRulesBuilder;
@@ -7,6 +8,7 @@ import io.trireme.api.kinds.ObjectMetaRules;
 import io.trireme.api.kinds.Problems;
 import io.trireme.api.kinds.Quantities;
 import io.trireme.api.kinds.ResourcesCheck;
+import io.trireme.api.kinds.Warnings;
 import io.trireme.api.kinds.podspec.SchedulingCheck;
 import io.trireme.api.names.Names;
 
@@ -32,6 +34,8 @@ public final class RuntimeClassRules {
                                         "handler", object.path("handler"), before.path("handler")))
                 .updateMayCreate()
                 .updateNeedsVersion()
+                .warnings(RuntimeClassRules::warn)
+                .unqualifiedFinalizers()
                 .build();
     }
 
@@ -54,6 +58,13 @@ public final class RuntimeClassRules {
                 problems.duplicatePrinted(field + "[" + i + "]", tolerations.get(i).toString());
             }
             seen.add(tolerations.get(i));
+        }
+    }
+
+    private static void warn(ObjectNode runtimeClass, Warnings warnings) {
+        for (String label : Fields.at(runtimeClass, "scheduling", "nodeSelector").propertyNames()) {
+            DeprecatedNodeLabels.findMessage(label)
+                    .ifPresent(message -> warnings.add("scheduling.nodeSelector", message));
         }
     }
 }

@@ -132,7 +132,8 @@ final class DownwardFieldCheck {
     /** The unit in which an amount is told. */
     private static void divisor(
             String resource, Quantity divisor, String field, Problems problems) {
-        String name = resource.substring(resource.indexOf('.') + 1);
+        String name =
+                RESOURCES.contains(resource) ? resource.substring(resource.indexOf('.') + 1) : "";
         if (name.equals("cpu")) {
             if (!Set.of("1m", "1").contains(divisor.toString())) {
                 problems.invalid(

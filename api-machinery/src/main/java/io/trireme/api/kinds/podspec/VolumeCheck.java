@@ -214,13 +214,13 @@ final class VolumeCheck {
         }
     }
 
-    /** Some old templates left it to others to name the image. */
+    /** A template may leave the reference to whatever creates its pods. */
     private void image(JsonNode source, String field, Problems problems) {
         boolean wasUnnamed =
                 Fields.objects(pod.before(), "volumes").stream()
                         .filter(volume -> Fields.has(volume, "image"))
                         .anyMatch(volume -> Fields.empty(volume, "image", "reference"));
-        if (!wasUnnamed) {
+        if (!pod.isTemplate() && !wasUnnamed) {
             problems.requireValue(source, "reference", field);
         }
         ContainerCheck.pullPolicy(

@@ -198,7 +198,7 @@ public final class ClaimCheck {
             basicAmount(entry.getValue(), "status.capacity[" + entry.getKey() + "]", problems);
         }
         for (var entry : status.path("allocatedResourceStatuses").properties()) {
-            String field = "status.allocatedResourceStatus";
+            String field = "status.allocatedResourceStatuses";
             allocatedName(entry.getKey(), field, problems);
             if (!List.of(RESIZE_STATES).contains(entry.getValue().stringValue(""))) {
                 problems.oneOf(field, entry.getKey(), RESIZE_STATES);

@@ -37,8 +37,8 @@ final class StorageCheck {
         topologies(object, problems);
     }
 
-    /** What is said of an updated class: only that these may not change. */
     static void storageClassUpdate(ObjectNode object, ObjectNode before, Problems problems) {
+        problems.addUnlessKept("allowedTopologies", object, StorageCheck::storageClass);
         for (var field :
                 List.of("parameters", "provisioner", "reclaimPolicy", "volumeBindingMode")) {
             problems.immutable(field, object.path(field), before.path(field));

@@ -36,6 +36,7 @@ public final class StorageRules {
                 .shownFields(STORAGE + "StorageClass")
                 .defaults(STORAGE_CLASS::apply)
                 .checkCreate(StorageCheck::storageClass)
+                .warnings(StorageWarnings::storageClass)
                 .checkUpdate(StorageCheck::storageClassUpdate)
                 .build();
     }
@@ -69,19 +70,22 @@ public final class StorageRules {
         return new KindRulesBuilder()
                 .shownFields(STORAGE + "CSIDriver")
                 .defaults(DRIVER::apply)
-                .defaults(StorageRules::persistentByDefault)
+                .defaults(StorageRules::driverDefaults)
                 .onUpdate(StorageRules::countChanges)
                 .check(CsiCheck::driver)
                 .checkUpdate(CsiCheck::driverUpdate)
+                .warnings(StorageWarnings::driver)
                 .updateNeedsVersion()
                 .build();
     }
 
-    private static void persistentByDefault(ObjectNode driver) {
+    private static void driverDefaults(ObjectNode driver) {
         var spec = Fields.child(driver, "spec");
         if (Fields.empty(spec, "volumeLifecycleModes")) {
             spec.putArray("volumeLifecycleModes").add("Persistent");
         }
+        // A field of VolumeLimitScaling, which is off by default.
+        spec.remove("preventPodSchedulingIfMissing");
     }
 
     /** Changes are counted, though the count begins without a number. */
@@ -117,6 +121,7 @@ public final class StorageRules {
                 .shownFields(STORAGE + "CSIStorageCapacity")
                 .check(CsiCheck::capacity)
                 .checkUpdate(CsiCheck::capacityUpdate)
+                .warnings(StorageWarnings::capacity)
                 .updateNeedsVersion()
                 .build();
     }

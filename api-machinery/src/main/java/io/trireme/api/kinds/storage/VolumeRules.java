@@ -7,6 +7,8 @@ import io.trireme.api.kinds.KindRulesBuilder;
 import io.trireme.api.kinds.KindRulesBuilder.StatusMetadata;
 import io.trireme.api.kinds.Quantities;
 
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** PersistentVolumes and the claims to them. */
@@ -49,6 +51,7 @@ public final class VolumeRules {
                 .onCreate(VolumeRules::newVolume)
                 .check(VolumeSpecCheck::volume)
                 .checkUpdate(VolumeSpecCheck::volumeUpdate)
+                .warnings(StorageWarnings::volume)
                 .build();
     }
 
@@ -68,9 +71,12 @@ public final class VolumeRules {
                 .defaults(VolumeRules::canonicalAmounts)
                 .status(StatusMetadata.ALL_OPEN)
                 .onCreate(VolumeRules::newClaim)
-                .onUpdate((object, _) -> completeSources(Fields.child(object, "spec")))
+                .onUpdate(
+                        (object, before) ->
+                                sources(Fields.child(object, "spec"), before.path("spec")))
                 .check(ClaimCheck::claim)
                 .checkUpdate(ClaimCheck::claimUpdate)
+                .warnings(StorageWarnings::claim)
                 .checkStatusUpdate(
                         (object, _, problems) -> ClaimCheck.claimStatus(object, problems))
                 .build();
@@ -84,13 +90,18 @@ public final class VolumeRules {
 
     private static void newClaim(ObjectNode claim) {
         Fields.child(claim, "status").put("phase", "Pending");
-        var spec = Fields.child(claim, "spec");
-        if (Fields.has(spec, "dataSource") && !isVolumeOrSnapshot(spec)) {
-            spec.remove("dataSource");
-        }
+        sources(Fields.child(claim, "spec"), MissingNode.getInstance());
+    }
+
+    private static void sources(ObjectNode spec, JsonNode before) {
         // Sources in other namespaces (CrossNamespaceVolumeDataSource) are off by default.
-        if (!Fields.empty(spec, "dataSourceRef", "namespace")) {
+        if (!Fields.empty(spec, "dataSourceRef", "namespace")
+                && !Fields.has(before, "dataSourceRef")) {
             spec.remove("dataSourceRef");
+        }
+        boolean inUse = Fields.has(before, "dataSource") || Fields.has(before, "dataSourceRef");
+        if (!inUse && !Fields.has(spec, "dataSourceRef") && !isVolumeOrSnapshot(spec)) {
+            spec.remove("dataSource");
         }
         completeSources(spec);
     }

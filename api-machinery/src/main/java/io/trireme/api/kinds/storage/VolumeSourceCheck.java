@@ -64,9 +64,13 @@ public final class VolumeSourceCheck {
             problems.requireValue(source, name, field);
         }
         switch (kind) {
-            case "gcePersistentDisk", "awsElasticBlockStore" ->
-                    problems.between(
-                            field + ".partition", Fields.number(source, "partition"), 0, 255);
+            case "gcePersistentDisk", "awsElasticBlockStore" -> {
+                // Zero means the whole disk.
+                long partition = Fields.number(source, "partition");
+                if (partition != 0) {
+                    problems.between(field + ".partition", partition, 1, 255);
+                }
+            }
             case "hostPath" -> hostPath(source, field, problems);
             case "nfs" -> {
                 String directory = Fields.text(source, "path");

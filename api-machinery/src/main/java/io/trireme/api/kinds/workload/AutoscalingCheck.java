@@ -78,7 +78,7 @@ final class AutoscalingCheck {
         if (max == 0) {
             problems.required("spec.maxReplicas", "must be set and greater than 0");
         } else if (max < 0) {
-            problems.invalid("spec.maxReplicas", max, "must be greater than 0");
+            problems.invalid("spec.maxReplicas", max, "must be greater than or equal to 1");
         }
         if (hasMin && max < min) {
             problems.invalid(

@@ -30,6 +30,7 @@ public final class DisruptionRules {
                 .generation("spec")
                 .check(DisruptionRules::check)
                 .checkStatusUpdate((object, _, problems) -> checkStatus(object, problems))
+                .unqualifiedFinalizers()
                 .build();
     }
 

@@ -159,22 +159,30 @@ final class StatefulSetCheck {
         PodTemplateCheck.runsForever(spec.path("template"), TEMPLATE, "StatefulSet", problems);
     }
 
-    /** The claims are volumes too, which containers may mount by the claim's name. */
+    /** Each claim template is a volume too, and replaces the template's volume of that name. */
     private static void template(JsonNode spec, Problems problems) {
         if (!(spec.get("template") instanceof ObjectNode template)) {
             return;
         }
         var withClaims = template.deepCopy();
-        var volumes = Fields.child(withClaims, "spec").withArray("volumes");
+        var podSpec = Fields.child(withClaims, "spec");
+        // The controller sets these two.
+        podSpec.remove(List.of("hostname", "subdomain"));
+        var declared = Fields.objects(podSpec, "volumes");
+        var volumes = podSpec.putArray("volumes");
         var names = new HashSet<String>();
-        volumes.forEach(volume -> names.add(Fields.text(volume, "name")));
         for (var claim : Fields.objects(spec, "volumeClaimTemplates")) {
             String name = Fields.text(claim, "metadata", "name");
             if (names.add(name)) {
-                var volume = volumes.addObject().put("name", name);
-                volume.putObject("persistentVolumeClaim").put("claimName", name);
+                volumes.addObject()
+                        .put("name", name)
+                        .putObject("persistentVolumeClaim")
+                        .put("claimName", name);
             }
         }
+        declared.stream()
+                .filter(volume -> !names.contains(Fields.text(volume, "name")))
+                .forEach(volumes::add);
         PodTemplateCheck.check(withClaims, TEMPLATE, problems);
     }
 

@@ -7,11 +7,15 @@ import io.trireme.api.kinds.KindRulesBuilder;
 import io.trireme.api.kinds.KindRulesBuilder.StatusMetadata;
 import io.trireme.api.kinds.NameRules;
 import io.trireme.api.kinds.Quantities;
+import io.trireme.api.kinds.Warnings;
 import io.trireme.api.kinds.catalog.FeatureGate;
 import io.trireme.api.kinds.pod.PodSpecDefaults;
 import io.trireme.api.kinds.pod.PodWarnings;
+import io.trireme.api.kinds.storage.StorageWarnings;
 
 import tools.jackson.databind.node.ObjectNode;
+
+import java.util.Optional;
 
 /** StatefulSets: their defaults and what their strategy does. */
 public final class StatefulSetRules {
@@ -20,12 +24,9 @@ public final class StatefulSetRules {
                     """
                     replicas = 1
                     podManagementPolicy = "OrderedReady"
-                    updateStrategy+.type = "RollingUpdate"
                     revisionHistoryLimit = 10
                     persistentVolumeClaimRetentionPolicy+.whenDeleted = "Retain"
                     persistentVolumeClaimRetentionPolicy+.whenScaled = "Retain"
-                    volumeClaimTemplates[].kind = "PersistentVolumeClaim"
-                    volumeClaimTemplates[].apiVersion = "v1"
                     volumeClaimTemplates[].spec.volumeMode = "Filesystem"
                     volumeClaimTemplates[].status+.phase = "Pending"
                     """);
@@ -53,7 +54,24 @@ public final class StatefulSetRules {
                 .checkCreate(StatefulSetCheck::create)
                 .checkUpdate(StatefulSetCheck::update)
                 .checkStatusUpdate(StatefulSetCheck::status)
-                .warnings(PodWarnings.ofTemplate("spec.template"));
+                .warnings(PodWarnings.ofTemplate("spec.template"))
+                .warnings(StatefulSetRules::warn);
+    }
+
+    private static void warn(ObjectNode set, Optional<ObjectNode> before, Warnings warnings) {
+        // Kubernetes names the field differently on update.
+        String suffix = before.isPresent() ? ".Spec" : "";
+        Warnings.each(
+                set,
+                "",
+                "spec.volumeClaimTemplates[]",
+                (claim, at) ->
+                        StorageWarnings.claimSpec(claim.path("spec"), at + suffix, warnings));
+        if (Fields.number(set, "spec", "revisionHistoryLimit") < 0) {
+            warnings.add(
+                    "spec.revisionHistoryLimit",
+                    "a negative value retains all historical revisions; a value >= 0 is recommended");
+        }
     }
 
     private static void emptyFields(ObjectNode object) {
@@ -80,10 +98,16 @@ public final class StatefulSetRules {
         PodSpecDefaults.apply(Fields.at(spec, "template", "spec"));
         SPEC.apply(spec);
         var strategy = Fields.child(spec, "updateStrategy");
-        if (Fields.text(strategy, "type").equals("RollingUpdate")) {
-            Fields.putIfAbsent(Fields.child(strategy, "rollingUpdate"), "partition", 0);
+        if (Fields.empty(strategy, "type")) {
+            Fields.child(strategy.put("type", "RollingUpdate"), "rollingUpdate");
+        }
+        // A strategy that names only its type gets no partition, so that it can become OnDelete.
+        if (Fields.text(strategy, "type").equals("RollingUpdate")
+                && strategy.get("rollingUpdate") instanceof ObjectNode update) {
+            Fields.putIfAbsent(update, "partition", 0);
         }
         for (var claim : Fields.objects(spec, "volumeClaimTemplates")) {
+            claim.put("kind", "PersistentVolumeClaim").put("apiVersion", "v1");
             Quantities.canonicalizeResources(Fields.at(claim, "spec", "resources"));
         }
     }

@@ -64,6 +64,7 @@ public final class AdmissionChain {
                         new ClaimResize(reader),
                         runtimeClass::validate,
                         new CertificatePolicy(authorizer),
+                        new DeviceAdminAccess(live),
                         new PodResize(reader, live)),
                 reviewers);
     }

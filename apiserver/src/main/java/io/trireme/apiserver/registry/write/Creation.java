@@ -98,7 +98,8 @@ public final class Creation {
             admission.judge(
                     context.withName(ObjectMeta.name(attempt))
                             .admission(Operation.CREATE, Optional.of(attempt), Optional.empty()));
-            if (versioned) {
+            // The store rejects it, which a dry run does not reach.
+            if (versioned && !context.dryRun()) {
                 throw Failures.plain("resourceVersion should not be set on objects to be created");
             }
             var created = store(context, resource.view().stored(attempt));
