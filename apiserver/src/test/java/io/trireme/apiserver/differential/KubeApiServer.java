@@ -1,0 +1,131 @@
+package io.trireme.apiserver.differential;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.ports.FreePorts;
+import io.trireme.serving.http.TestPki;
+
+import org.awaitility.Awaitility;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** A kube-apiserver process with default admission plugins, over one etcd, on loopback. */
+final class KubeApiServer implements Server, AutoCloseable {
+    private static final Duration START_LIMIT = Duration.ofMinutes(5);
+
+    private final TestPki pki = new TestPki("CN=test-ca");
+    private final HttpClient client =
+            HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .sslContext(pki.clientTls())
+                    .build();
+    private final List<Process> processes = new ArrayList<>();
+    private final Path directory;
+    private String address = "";
+
+    /**
+     * @param directory for data, keys and logs
+     */
+    KubeApiServer(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Starts etcd from the PATH and the given kube-apiserver, and waits until they are ready. */
+    void start(Path program) throws IOException, InterruptedException {
+        var ports = new FreePorts(RandomGenerator.getDefault());
+        String etcd = "http://127.0.0.1:" + ports.next();
+        run(
+                "etcd",
+                "--data-dir=" + directory.resolve("etcd"),
+                "--listen-client-urls=" + etcd,
+                "--advertise-client-urls=" + etcd,
+                "--listen-peer-urls=http://127.0.0.1:" + ports.next());
+        int port = ports.next();
+        address = "https://127.0.0.1:" + port;
+        var tls = pki.writeServerFiles(directory);
+        var tokens =
+                Files.writeString(directory.resolve("tokens.csv"), "admin,admin,,system:masters\n");
+        run(
+                program.toString(),
+                "--bind-address=127.0.0.1",
+                "--advertise-address=127.0.0.1",
+                "--endpoint-reconciler-type=none",
+                "--secure-port=" + port,
+                "--etcd-servers=" + etcd,
+                "--tls-cert-file=" + tls.certificate(),
+                "--tls-private-key-file=" + tls.key(),
+                "--token-auth-file=" + tokens,
+                "--authorization-mode=RBAC",
+                "--allow-privileged=true",
+                "--service-account-issuer=https://kubernetes.default.svc",
+                "--service-account-key-file=" + tls.certificate(),
+                "--service-account-signing-key-file=" + tls.key(),
+                "--service-cluster-ip-range=10.0.0.0/24");
+        Awaitility.await()
+                .atMost(START_LIMIT)
+                .failFast(
+                        "a process exited; see " + directory,
+                        () -> !processes.stream().allMatch(Process::isAlive))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> send(to("/readyz")).status() == 200);
+        String version = send(to("/version")).body();
+        assertTrue(version.contains("\"v1.36."), "kube-apiserver 1.36 is needed, not " + version);
+    }
+
+    private void run(String... command) throws IOException {
+        var log = directory.resolve(Path.of(command[0]).getFileName() + ".log").toFile();
+        processes.add(
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log).start());
+    }
+
+    @Override
+    public Response send(Request request) throws IOException, InterruptedException {
+        try {
+            return send(
+                    to(request.path() + "?" + request.query())
+                            .header("Content-Type", request.contentType())
+                            .method(
+                                    request.method(),
+                                    HttpRequest.BodyPublishers.ofString(request.body())));
+        } catch (IOException e) {
+            // kube-apiserver closes the connection when a handler panics, which some inputs cause.
+            if (send(to("/livez")).status() != 200) {
+                throw e;
+            }
+            return new Response(500, List.of(), "{}");
+        }
+    }
+
+    private HttpRequest.Builder to(String target) {
+        return HttpRequest.newBuilder(URI.create(address + target))
+                .header("Authorization", "Bearer admin");
+    }
+
+    private Response send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        var response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        var warnings =
+                response.headers().allValues("Warning").stream()
+                        .map(value -> new String(value.getBytes(ISO_8859_1), UTF_8))
+                        .toList();
+        return new Response(response.statusCode(), warnings, response.body());
+    }
+
+    @Override
+    public void close() {
+        client.shutdownNow();
+        processes.reversed().forEach(process -> process.destroyForcibly().onExit().join());
+    }
+}

@@ -1,0 +1,6 @@
+/**
+ * Differential tests of defaults, validation and warnings: seeded dry runs of generated objects of
+ * every kind, compared with kube-apiserver's responses. {@code RecordedDifferentialTest} compares
+ * with digests of those responses, {@code DifferentialIT} with a running kube-apiserver.
+ */
+package io.trireme.apiserver.differential;
