@@ -6,6 +6,7 @@ import io.trireme.deploy.encryption.Keyring.Phase;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Consistency;
+import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.Transaction;
@@ -36,6 +37,9 @@ final class Rotation {
     private final Store store;
     private final ServerKeys keys;
 
+    /** The keyring's revision at an earlier step. */
+    private Revision seen = Revision.ZERO;
+
     /** The last generation that this process has erased. */
     private volatile long erased;
 
@@ -65,6 +69,12 @@ final class Rotation {
             return true;
         }
         Keyring keyring = codec.keyring();
+        boolean compacts = keyring.phase() == Phase.COMPACTING || keyring.phase() == Phase.ERASING;
+        if (compacts && !codec.revision().equals(seen)) {
+            // One pause of the loop lets the watch caches pass the revision, so that none relists.
+            seen = codec.revision();
+            return false;
+        }
         if (keyring.phase() == Phase.ERASING && erased(agreement) < keyring.generation()) {
             store.erase(codec.revision());
             erased = keyring.generation();
@@ -213,8 +223,8 @@ final class Rotation {
         return findOwn(id).orElseThrow(() -> new ConfigException(name + " lacks the key " + id));
     }
 
-    private boolean replace(Codec seen, Keyring next) {
-        boolean replaced = store.commit(next.replacing(seen.revision())).succeeded();
+    private boolean replace(Codec current, Keyring next) {
+        boolean replaced = store.commit(next.replacing(current.revision())).succeeded();
         var _ = keys.refresh(Consistency.LINEARIZABLE);
         if (replaced) {
             log.atInfo()

@@ -114,7 +114,7 @@ final class TestServers {
 
     /** Steps until nothing is left to do. A killed server restarts, and loses its leadership. */
     void settle() throws IOException, InterruptedException {
-        for (int idle = 0; idle < 2; idle++) {
+        for (int idle = 0; idle < 3; idle++) {
             for (String name : List.copyOf(running.keySet())) {
                 try {
                     if (running.get(name).step()) {
