@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
@@ -54,6 +57,8 @@ final class PodActionsTest {
     private final List<String> settingsAtStart = new ArrayList<>();
     private PodStatusWriter statusWriter;
     private PodActions actions;
+    private Cri.ContainerConfig created;
+    private Cri.PodSandboxConfig sandboxConfig;
 
     @BeforeEach
     void open() throws InterruptedException {
@@ -65,7 +70,7 @@ final class PodActionsTest {
                         Proxy.newProxyInstance(
                                 getClass().getClassLoader(),
                                 new Class<?>[] {ContainerRuntime.class},
-                                (_, method, _) -> respond(method.getName()));
+                                (_, method, arguments) -> respond(method.getName(), arguments));
         statusWriter = new PodStatusWriter(context, context.informers().informer(Pod.class));
         var parts =
                 new WorkerParts(
@@ -109,10 +114,15 @@ final class PodActionsTest {
         node.close();
     }
 
-    private Object respond(String call) throws IOException {
+    private Object respond(String call, Object[] arguments) throws IOException {
         return switch (call) {
-            case "findImage" -> Optional.of(Cri.Image.getDefaultInstance());
-            case "createContainer" -> "id";
+            case "findImage" ->
+                    Optional.of(Cri.Image.newBuilder().setId("id of " + arguments[0]).build());
+            case "createContainer" -> {
+                created = (Cri.ContainerConfig) arguments[1];
+                sandboxConfig = (Cri.PodSandboxConfig) arguments[2];
+                yield "id";
+            }
             case "containerStats" ->
                     List.of(
                             Cri.ContainerStats.newBuilder()
@@ -195,6 +205,43 @@ final class PodActionsTest {
                 Optional.of(
                         "attempting to set container \"app\" memory limit (1000) below current usage (2000)"),
                 actions.progress(Map.of(), Optional.empty()).resizeError());
+    }
+
+    @Test
+    void imageVolumeIsAReadOnlyMountOfItsImage() throws Exception {
+        pod.getSpec()
+                .getVolumes()
+                .add(FakeNode.parse(Volume.class, "{`name`:`i`,`image`:{`reference`:`model:1`}}"));
+        pod.getSpec()
+                .getContainers()
+                .getFirst()
+                .getVolumeMounts()
+                .add(
+                        FakeNode.parse(
+                                VolumeMount.class,
+                                "{`name`:`i`,`mountPath`:`/model`,`subPath`:`weights`}"));
+        start(0);
+        assertEquals(
+                Cri.Mount.newBuilder()
+                        .setContainerPath("/model")
+                        .setImage(Cri.ImageSpec.newBuilder().setImage("id of model:1"))
+                        .setImageSubPath("weights")
+                        .setReadonly(true)
+                        .build(),
+                created.getMounts(0));
+    }
+
+    @Test
+    void runtimeLearnsTheOverheadApartFromTheContainersResources() throws Exception {
+        pod.getSpec().setOverhead(Map.of("memory", new Quantity("100")));
+        pod.getSpec()
+                .getContainers()
+                .getFirst()
+                .setResources(
+                        FakeNode.parse(ResourceRequirements.class, "{`limits`:{`memory`:`1000`}}"));
+        start(0);
+        assertEquals(100, sandboxConfig.getLinux().getOverhead().getMemoryLimitInBytes());
+        assertEquals(1000, sandboxConfig.getLinux().getResources().getMemoryLimitInBytes());
     }
 
     @Test
