@@ -157,7 +157,7 @@ final class PodFeaturesIT {
     @Test
     void staticPodHasAMirrorPodAndALogLink() throws Exception {
         Path file =
-                Files.createDirectories(nodes.file(NODE, "/var/lib/trireme-agent/manifests"))
+                Files.createDirectories(nodes.file(NODE, "/var/lib/trireme/manifests"))
                         .resolve("static.yaml");
         String name = "static-" + NODE;
         try {

@@ -129,7 +129,11 @@ final class PodStatusWriter implements AutoCloseable {
             ahead.put(uid, client.updateStatus(updated));
             return Optional.empty();
         } catch (ApiClientException e) {
-            if (!e.isConflict() && !e.isNotFound()) {
+            if (e.isNotFound()) {
+                // A node may not read a pod that is gone. The informer will report the deletion.
+                return Optional.empty();
+            }
+            if (!e.isConflict()) {
                 throw e;
             }
             return client.find(ObjectKey.of(updated))
