@@ -29,6 +29,7 @@ import io.trireme.node.kubelet.reference.FakeNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -208,6 +209,20 @@ final class CsiScenarios implements AutoCloseable {
         node.requireFailure(
                 pod("b", "pv", CONTAINER),
                 "volume mode \"Persistent\" not supported by driver d.io");
+        new StockKubeletDirectory(node.stock, node.kubelet).unlink();
+        assertTrue(Files.notExists(node.stock, LinkOption.NOFOLLOW_LINKS));
+    }
+
+    public void directoryOfAnotherKubeletIsReportedAndKept() throws Exception {
+        Path registry = Files.createDirectories(node.stock.resolve("plugins_registry"));
+        node.volumes.setUp(
+                FakeNode.pod(
+                        "driver",
+                        "`volumes`:[{`name`:`r`,`hostPath`:{`path`:`" + registry + "`}}]"));
+        node.awaitEvent("WrongKubeletDirectory: No plugin can register in " + registry);
+
+        new StockKubeletDirectory(node.stock, node.kubelet).unlink();
+        assertTrue(Files.isDirectory(registry));
     }
 
     public void hangingOrFailingDriverBlocksOnlyItsOwnPods() throws Exception {
