@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The default StorageClass with real containers. */
-@Tag("chaos")
 @ExtendWith(SharedNodes.class)
 final class StorageIT {
     private static final String POD = "db-0";
