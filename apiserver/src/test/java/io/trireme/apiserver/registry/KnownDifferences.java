@@ -229,7 +229,7 @@ public final class KnownDifferences {
         return complaints;
     }
 
-    private boolean isExpected(String number, ReplayOutcome outcome) {
+    boolean isExpected(String number, ReplayOutcome outcome) {
         return of(number)
                 .map(one -> one.allows(outcome))
                 .orElse(outcome instanceof ReplayOutcome.Equal);

@@ -146,15 +146,14 @@ public final class TranscriptReplay implements AutoCloseable {
                 : onceEqual(exchange, target, headers, limit);
     }
 
-    /** What differs is not waited for, and what chance decides not for long. */
+    /** A result that is known to differ is not waited for. */
     private Duration patience(Transcript.Exchange exchange) {
-        var known = differences.of(exchange.title());
-        if (known.isEmpty()) {
-            return patience;
-        }
-        return known.get().kind() == KnownDifferences.Kind.SOMETIMES
-                ? patience.dividedBy(10)
-                : Duration.ZERO;
+        boolean differs =
+                differences
+                        .of(exchange.title())
+                        .filter(known -> known.kind() != KnownDifferences.Kind.SOMETIMES)
+                        .isPresent();
+        return differs ? Duration.ZERO : patience;
     }
 
     /** Who recorded asked when the controllers had done their work. */
@@ -168,7 +167,7 @@ public final class TranscriptReplay implements AutoCloseable {
                     placeholders.attempt(
                             () -> answers.compare(exchange, answer),
                             ReplayOutcome.Equal.class::isInstance);
-            if (outcome instanceof ReplayOutcome.Equal || System.nanoTime() > end) {
+            if (differences.isExpected(exchange.title(), outcome) || System.nanoTime() > end) {
                 return outcome;
             }
             Thread.sleep(ASK_PAUSE);
