@@ -3,6 +3,7 @@ package io.trireme.node.hollow;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
 
@@ -25,14 +26,23 @@ final class GivenResources {
                         .build();
     }
 
-    /** Whether a container asks for something else than was reported of it. */
-    static boolean changed(Pod pod, List<ContainerStatus> reported) {
-        return pod.getSpec().getContainers().stream()
-                .anyMatch(
-                        container ->
-                                reported.stream()
-                                        .filter(one -> one.getName().equals(container.getName()))
-                                        .anyMatch(
-                                                one -> !of(container).equals(one.getResources())));
+    /** Whether the pod or one of its containers asks for other resources than were reported. */
+    static boolean changed(Pod pod, PodStatus reported) {
+        var spec = pod.getSpec();
+        return (spec.getResources() != null && !spec.getResources().equals(reported.getResources()))
+                || changed(spec.getContainers(), reported.getContainerStatuses())
+                || changed(spec.getInitContainers(), reported.getInitContainerStatuses());
+    }
+
+    private static boolean changed(List<Container> containers, List<ContainerStatus> reported) {
+        for (var container : containers) {
+            for (var status : reported) {
+                if (status.getName().equals(container.getName())
+                        && !of(container).equals(status.getResources())) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 }

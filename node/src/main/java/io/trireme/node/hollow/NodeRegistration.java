@@ -20,6 +20,13 @@ final class NodeRegistration {
     static final String HOST_ADDRESS = "127.0.0.1";
     private static final String VERSION = "0.1.0";
 
+    /** Sorted, as the API requires. */
+    private static final List<String> DECLARED_FEATURES =
+            List.of(
+                    "InPlacePodLevelResourcesVerticalScaling",
+                    "InPlacePodVerticalScalingInitContainers",
+                    "RestartAllContainersOnContainerExits");
+
     private NodeRegistration() {}
 
     static Node node(HollowNodeConfig config, String podRange) {
@@ -51,6 +58,7 @@ final class NodeRegistration {
                         "ephemeral-storage", new Quantity(HollowNodeConfig.EPHEMERAL_STORAGE),
                         "pods", new Quantity(String.valueOf(HollowNodeConfig.PODS_MAX)));
         return new NodeStatusBuilder()
+                .withDeclaredFeatures(DECLARED_FEATURES)
                 .withCapacity(new TreeMap<>(room))
                 .withAllocatable(new TreeMap<>(room))
                 .addNewAddress(HOST_ADDRESS, "InternalIP")

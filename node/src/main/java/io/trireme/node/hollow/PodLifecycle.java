@@ -142,8 +142,7 @@ final class PodLifecycle {
                         ? untilEnd
                         : soonest(Optional.of(untilReady), untilEnd);
         boolean same =
-                ready == wasReady
-                        && !GivenResources.changed(situation.pod(), situation.containers());
+                ready == wasReady && !GivenResources.changed(situation.pod(), situation.status());
         return same
                 ? new Step.Wait(again)
                 : new Step.Report(

@@ -56,6 +56,7 @@ final class ReportedStatus {
                 .withPodIP(situation.podAddress())
                 .withPodIPs(new PodIP(situation.podAddress()))
                 .withConditions(conditions(situation, ready, over))
+                .withResources(situation.pod().getSpec().getResources())
                 .withInitContainerStatuses(initContainers(situation))
                 .withContainerStatuses(containers(situation, state, restarts, ready))
                 .build();

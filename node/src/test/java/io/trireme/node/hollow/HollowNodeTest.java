@@ -14,6 +14,7 @@ import io.trireme.client.testing.FakeApiServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
@@ -57,6 +58,17 @@ final class HollowNodeTest {
                 .map(pod -> pod.getStatus().getPodIP())
                 .sorted()
                 .toList();
+    }
+
+    @Test
+    void declaresTheFeaturesThatSchedulingAndResizesRequire() {
+        assertEquals(
+                List.of(
+                        "InPlacePodLevelResourcesVerticalScaling",
+                        "InPlacePodVerticalScalingInitContainers",
+                        "RestartAllContainersOnContainerExits"),
+                NodeRegistration.status(HollowNodeConfig.of("n1", 0), List.of(), Instant.EPOCH)
+                        .getDeclaredFeatures());
     }
 
     @Test

@@ -129,6 +129,29 @@ final class PodLifecycleTest {
         assertEquals(new Step.Wait(Optional.empty()), next(given, Duration.ofSeconds(3)));
     }
 
+    @Test
+    void resizesOfInitContainersAndOfThePodAreReported() {
+        var cpu = asking("200m").getSpec().getContainers().getFirst().getResources();
+        Pod pod =
+                pod(Map.of())
+                        .editSpec()
+                        .addNewInitContainer()
+                        .withName("i")
+                        .endInitContainer()
+                        .endSpec()
+                        .build();
+        pod = reported(pod, next(pod, Duration.ofSeconds(1)));
+
+        pod.getSpec().getInitContainers().getFirst().setResources(cpu);
+        pod = reported(pod, next(pod, Duration.ofSeconds(2)));
+        assertEquals(cpu, pod.getStatus().getInitContainerStatuses().getFirst().getResources());
+
+        pod.getSpec().setResources(cpu);
+        pod = reported(pod, next(pod, Duration.ofSeconds(3)));
+        assertEquals(cpu, pod.getStatus().getResources());
+        assertEquals(new Step.Wait(Optional.empty()), next(pod, Duration.ofSeconds(4)));
+    }
+
     private static Pod asking(String cpu) {
         return pod(Map.of())
                 .editSpec()
