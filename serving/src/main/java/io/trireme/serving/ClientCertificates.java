@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-import javax.naming.InvalidNameException;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
@@ -194,8 +193,6 @@ public final class ClientCertificates {
                                     String.join("", uids),
                                     groups,
                                     Collections.emptySortedMap()));
-        } catch (InvalidNameException _) {
-            return Optional.empty();
         } catch (NamingException _) {
             return Optional.empty();
         }

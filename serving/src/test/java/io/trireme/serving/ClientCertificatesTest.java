@@ -6,8 +6,10 @@ import io.trireme.serving.http.TestPki;
 
 import org.junit.jupiter.api.Test;
 
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -76,6 +78,29 @@ final class ClientCertificatesTest {
         assertEquals(
                 Optional.empty(),
                 certificates.find(joe, List.of(foreign.certificate()), Instant.now()));
+    }
+
+    @Test
+    void intermediatesThatShareTheNameOfTheCaAreNotTrusted() {
+        var foreign = new TestPki("CN=ca");
+        var chain = new ArrayList<X509Certificate>();
+        for (int i = 0; i < 5; i++) {
+            foreign = foreign.intermediate("CN=ca", Duration.ofDays(1));
+            chain.addFirst(foreign.certificate());
+        }
+        var joe = foreign.client("CN=joe").certificate();
+        for (int i = 0; i < 8; i++) {
+            long t =
+                    java.lang.management.ManagementFactory.getThreadMXBean()
+                            .getCurrentThreadCpuTime();
+            var _ = certificates.find(joe, chain, Instant.now());
+            System.out.println(
+                    +(java.lang.management.ManagementFactory.getThreadMXBean()
+                                            .getCurrentThreadCpuTime()
+                                    - t)
+                            / 1e6);
+        }
+        assertEquals(Optional.empty(), certificates.find(joe, chain, Instant.now()));
     }
 
     @Test

@@ -2,16 +2,20 @@ package io.trireme.apiserver.aggregation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.status.ApiStatus;
+import io.trireme.api.status.ApiStatusException;
+import io.trireme.api.text.GoText;
 import io.trireme.apiserver.HeaderText;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.User;
 
 import java.util.Locale;
+import java.util.Optional;
 
 /**
- * Who asks, in the headers that an aggregated API server reads (requestheader authentication): the
- * names of kube-apiserver's own defaults, which the ConfigMap {@code
- * extension-apiserver-authentication} tells it.
+ * The headers that carry a user to an aggregated API server (requestheader authentication). They
+ * have kube-apiserver's default names, which the ConfigMap {@code
+ * extension-apiserver-authentication} publishes.
  */
 public final class IdentityHeaders {
     public static final String USER = "X-Remote-User";
@@ -24,23 +28,36 @@ public final class IdentityHeaders {
     private IdentityHeaders() {}
 
     static HttpHeaders of(User user) {
-        var headers = HttpHeaders.builder().add(USER, HeaderText.encode(user.name()));
+        var headers = HttpHeaders.builder().add(USER, encoded(user.name()));
         if (!user.uid().isEmpty()) {
-            headers.add(UID, HeaderText.encode(user.uid()));
+            headers.add(UID, encoded(user.uid()));
         }
-        user.groups().forEach(group -> headers.add(GROUP, HeaderText.encode(group)));
+        user.groups().forEach(group -> headers.add(GROUP, encoded(group)));
         user.extra()
                 .forEach(
                         (key, values) ->
                                 values.forEach(
                                         value ->
-                                                headers.add(
-                                                        EXTRA + escaped(key),
-                                                        HeaderText.encode(value))));
+                                                headers.add(EXTRA + escaped(key), encoded(value))));
         return headers.build();
     }
 
-    /** As client-go does: in small letters, and percent-encoded where a header's name cannot be. */
+    /** The receiver trims a value, so it would read "system:masters " as another group. */
+    private static String encoded(String text) {
+        if (!text.equals(text.trim()) || text.chars().anyMatch(c -> c < ' ' || c == 0x7f)) {
+            throw new ApiStatusException(
+                    new ApiStatus(
+                            403,
+                            "Forbidden",
+                            "cannot pass "
+                                    + GoText.quoted(text)
+                                    + " of the user's identity to an aggregated API server: it has control characters or surrounding spaces",
+                            Optional.empty()));
+        }
+        return HeaderText.encode(text);
+    }
+
+    /** As client-go does: in lower case, and percent-encoded where a header's name cannot be. */
     private static String escaped(String key) {
         var text = new StringBuilder();
         for (byte one : key.toLowerCase(Locale.ROOT).getBytes(UTF_8)) {

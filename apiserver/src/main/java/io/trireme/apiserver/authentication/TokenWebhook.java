@@ -32,6 +32,8 @@ final class TokenWebhook {
     /** Authentication precedes flow control, so it needs a limit of its own. */
     private static final int CALLS_MAX = 256;
 
+    private static final int REASON_CHARS_MAX = 1024;
+
     private final AuthenticationConfig.Webhook config;
     private final KubeconfigWebhook webhook;
     private final TokenCache cache;
@@ -82,13 +84,11 @@ final class TokenWebhook {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        var verdict = verdict(review(token, asked), asked, own);
+                        var verdict = verdict(review(token, asked), token, asked, own);
                         cache.put(key, verdict, config.cacheTtl());
                         return verdict;
                     } catch (WebhookException | ApiStatusException | InterruptedException e) {
-                        // An error page may quote the request.
-                        String reason = String.valueOf(e.getMessage()).replace(token, "[token]");
-                        return new TokenVerdict.Refused(reason);
+                        return rejection(String.valueOf(e.getMessage()), token);
                     } finally {
                         synchronized (calls) {
                             calls.remove(key);
@@ -115,11 +115,19 @@ final class TokenWebhook {
                 .path("status");
     }
 
-    private static TokenVerdict verdict(JsonNode status, List<String> asked, List<String> own) {
+    /** The reason is logged and cached, and a webhook's error may quote the request. */
+    private static TokenVerdict rejection(String reason, String token) {
+        String safe = reason.replace(token, "[token]");
+        return new TokenVerdict.Refused(
+                safe.substring(0, Math.min(safe.length(), REASON_CHARS_MAX)));
+    }
+
+    private static TokenVerdict verdict(
+            JsonNode status, String token, List<String> asked, List<String> own) {
         var authenticated = status.path("authenticated");
         if (!authenticated.isBoolean() || !authenticated.booleanValue()) {
             String error = Fields.text(status, "error");
-            return error.isEmpty() ? new TokenVerdict.Unknown() : new TokenVerdict.Refused(error);
+            return error.isEmpty() ? new TokenVerdict.Unknown() : rejection(error, token);
         }
         var named = Fields.strings(status, "audiences");
         var common = asked.stream().filter((named.isEmpty() ? own : named)::contains).toList();

@@ -58,7 +58,9 @@ final class Authentication {
     }
 
     static User authenticated(User user) {
-        if (user.in(User.AUTHENTICATED) || user.in(User.UNAUTHENTICATED)) {
+        if (user.name().equals(User.ANONYMOUS_NAME)
+                || user.in(User.AUTHENTICATED)
+                || user.in(User.UNAUTHENTICATED)) {
             return user;
         }
         var groups = new ArrayList<>(user.groups());

@@ -3,10 +3,10 @@ apiVersion: audit.k8s.io/v1
 kind: Policy
 omitStages: [RequestReceived]
 rules:
-  # Sessions in containers. WebSocket clients open them with GET.
+  # Sessions in containers. WebSocket clients open them with GET, also through a node's proxy.
   - level: Metadata
     resources:
-      - resources: [pods/exec, pods/attach, pods/portforward]
+      - resources: [pods/exec, pods/attach, pods/portforward, nodes/proxy]
   - level: None
     verbs: [get, list, watch, head, options]
   # Reviews store nothing.

@@ -1,11 +1,14 @@
 package io.trireme.apiserver.aggregation;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.QueryParameters;
@@ -16,6 +19,8 @@ import io.trireme.apiserver.upstream.Upstream;
 import io.trireme.apiserver.upstream.UpstreamConfig;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,6 +32,15 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 class IdentityHeadersTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"system:masters ", " admin", "admin\t", "a\r\nX-Remote-Group: b"})
+    void nameThatAHeaderWouldChangeIsRejected(String name) {
+        for (var user : List.of(User.of(name), User.of("joe", name))) {
+            var failure = assertThrows(ApiStatusException.class, () -> IdentityHeaders.of(user));
+            assertEquals(403, failure.status().code());
+        }
+    }
+
     @Test
     void identityReachesTheWireAsUtf8() throws Exception {
         var user =

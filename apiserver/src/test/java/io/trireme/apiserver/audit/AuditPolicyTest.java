@@ -141,6 +141,7 @@ class AuditPolicyTest {
         joe | dev | POST NS/secrets | Metadata
         joe | dev | GET NS/secrets/s | None
         joe | dev | GET NS/pods/p/exec | Metadata
+        joe | dev | GET /api/v1/nodes/a/proxy/exec/n/p/c | Metadata
         joe | dev | POST /trireme/v1/join | Metadata
         joe | dev | POST /apis/authentication.k8s.io/v1/tokenreviews | None
         joe | dev | DELETE NS/events/e | Metadata

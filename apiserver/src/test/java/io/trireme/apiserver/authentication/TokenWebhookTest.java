@@ -83,6 +83,18 @@ class TokenWebhookTest {
     }
 
     @Test
+    void reasonIsShortAndLeavesOutTheToken() throws Exception {
+        mock.respondWith(_ -> status("\"error\":\"s3cret is unknown\""));
+        assertEquals(new TokenVerdict.Refused("[token] is unknown"), review("s3cret", "api"));
+
+        mock.respondWith(_ -> new Response(400, "{\"kind\":\"Status\",\"message\":\"bad t0ken\"}"));
+        assertEquals(new TokenVerdict.Refused("bad [token]"), review("t0ken", "api"));
+
+        mock.respondWith(_ -> status("\"error\":\"" + "x".repeat(5000) + "\""));
+        assertEquals(new TokenVerdict.Refused("x".repeat(1024)), review("other", "api"));
+    }
+
+    @Test
     void failedCallIsNotCached() throws Exception {
         mock.respondWith(_ -> new Response(200, "<html>"));
         assertInstanceOf(TokenVerdict.Refused.class, review("good", "api"));
