@@ -87,7 +87,7 @@ final class SecretsUpgradeIT {
 
     private static void assertCanaryIsOnlyServed(RunningCluster cluster) throws Exception {
         Result secret = cluster.kubectl().run("get", "secret", "kept", "-o=jsonpath={.data.a}");
-        assertEquals(ENCODED, secret.out(), secret::describe);
+        assertEquals(ENCODED, secret.out().strip(), secret::describe);
         Result metrics = cluster.kubectl().run("get", "--raw=/metrics");
         metrics.requireSuccess();
         assertFalse(hasCanary(metrics.out()));

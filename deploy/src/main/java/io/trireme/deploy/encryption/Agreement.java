@@ -43,6 +43,13 @@ record Agreement(SortedMap<String, Optional<MemberKeys>> members) {
                 .toList();
     }
 
+    boolean hasCommonKey() {
+        return members.values().stream()
+                .flatMap(Optional::stream)
+                .flatMap(own -> own.keys().stream())
+                .anyMatch(id -> lacking(id).isEmpty());
+    }
+
     /** The members that have published nothing yet. */
     List<String> silent() {
         return members.keySet().stream().filter(name -> find(name).isEmpty()).toList();

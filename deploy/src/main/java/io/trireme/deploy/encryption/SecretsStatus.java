@@ -98,6 +98,9 @@ public record SecretsStatus(
         if (clusterVersion < ClusterVersion.ENCRYPTION.value()) {
             return VERSION_TOO_LOW;
         }
+        if (agreement.hasCommonKey()) {
+            return "the migration is about to begin";
+        }
         return agreement.silent().isEmpty()
                 ? "the servers have no encryption key in common; turn encryption on with `trireme secrets rotate`"
                 : "waiting for " + String.join(", ", agreement.silent());
