@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Debug containers, RuntimeClasses, static pods and restart rules with real containers. */
-@Tag("chaos")
 @ExtendWith(SharedNodes.class)
 final class PodFeaturesIT {
     private static final String NODE = "node-3";
@@ -84,6 +83,7 @@ final class PodFeaturesIT {
     }
 
     @Test
+    @Tag("chaos")
     void overheadIsAddedToThePodsCgroupAndAResizeThatDoesNotFitWaits() throws Exception {
         String runtimeClass =
                 "{apiVersion: node.k8s.io/v1, kind: RuntimeClass, metadata: {name: %s}, handler: runc, overhead: {podFixed: {memory: 10Mi}}}"
@@ -185,6 +185,7 @@ final class PodFeaturesIT {
     }
 
     @Test
+    @Tag("chaos")
     void restartOfAllContainersRunsInitAgainAndRereadsTheEnvFile() {
         namespace.create(
                 manifest(
