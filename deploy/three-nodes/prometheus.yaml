@@ -14,23 +14,24 @@ global:
 
 rule_files: [prometheus-alerts.yaml, prometheus-node-alerts.yaml]
 
+# Keep `type: Bearer`: without it, the discovery of Prometheus 2.42 sends the token with no scheme.
 scrape_configs:
   # Each server is scraped directly. Prometheus keeps its targets while discovery fails.
   - job_name: trireme
     scheme: https
     tls_config: {ca_file: ca.crt}
-    authorization: {credentials_file: token}
+    authorization: {type: Bearer, credentials_file: token}
     http_sd_configs:
       - url: https://192.0.2.10:6443/trireme/v1/monitoring/servers
         tls_config: {ca_file: ca.crt}
-        authorization: {credentials_file: token}
+        authorization: {type: Bearer, credentials_file: token}
 
   # The agent, containers and probes of each node, scraped through the address below.
   - job_name: kubelet
     scheme: https
     tls_config: {ca_file: ca.crt}
-    authorization: {credentials_file: token}
+    authorization: {type: Bearer, credentials_file: token}
     http_sd_configs:
       - url: https://192.0.2.10:6443/trireme/v1/monitoring/nodes
         tls_config: {ca_file: ca.crt}
-        authorization: {credentials_file: token}
+        authorization: {type: Bearer, credentials_file: token}

@@ -104,6 +104,15 @@ final class InstallIT {
                                                 "timeout 5 busybox wget -qO- http://" + address)));
         assertEquals("started", succeed(FIRST, "kubectl logs web"));
         assertEquals("web", succeed("node-2", "kubectl exec web -- hostname"));
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(
+                        () ->
+                                assertEquals(
+                                        3,
+                                        succeed(FIRST, "kubectl top nodes --no-headers")
+                                                .lines()
+                                                .filter(line -> line.contains("Mi"))
+                                                .count()));
     }
 
     @Test

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Resource metrics, and the shipped monitoring files, with real containers. */
-@Tag("chaos")
 @ExtendWith(SharedNodes.class)
 class MonitoringIT {
     /** Until /tmp/rest exists it uses all of its CPU limit. Its probe queries the DNS. */
@@ -70,6 +69,7 @@ class MonitoringIT {
     }
 
     @Test
+    @Tag("chaos")
     void busyPodShowsInTopInTheSummaryAndInEveryQuery(@TempDir Path directory) throws Exception {
         namespace.create(BUSY);
         try (var prometheus = Prometheus.start(nodes, directory)) {
