@@ -8,6 +8,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -127,9 +128,14 @@ public final class ObjectMetaRules {
     private static void checkOwners(JsonNode metadata, Problems problems) {
         String field = "metadata.ownerReferences";
         var owners = Fields.objects(metadata, "ownerReferences");
+        // A version that the first release stored must not block the removal of a finalizer.
+        var storedVersions = new HashSet<String>();
+        for (var stored : Fields.objects(problems.replaced(), "metadata", "ownerReferences")) {
+            storedVersions.add(Fields.text(stored, "apiVersion"));
+        }
         String controller = "";
         for (var owner : owners) {
-            checkOwner(owner, field, problems);
+            checkOwner(owner, field, storedVersions, problems);
             if (Fields.flag(owner, "controller")) {
                 String named = Fields.text(owner, "kind") + "/" + Fields.text(owner, "name");
                 if (!controller.isEmpty()) {
@@ -148,13 +154,11 @@ public final class ObjectMetaRules {
         }
     }
 
-    private static void checkOwner(ObjectNode owner, String field, Problems problems) {
+    private static void checkOwner(
+            ObjectNode owner, String field, Set<String> storedVersions, Problems problems) {
         String apiVersion = Fields.text(owner, "apiVersion");
         String[] parts = apiVersion.split("/", -1);
-        // An owner that an earlier release stored must not block updates, such as a finalizer's
-        // removal.
-        boolean stored =
-                Fields.objects(problems.replaced(), "metadata", "ownerReferences").contains(owner);
+        boolean stored = storedVersions.contains(apiVersion);
         if (apiVersion.isEmpty()
                 || (!stored && (parts.length > 2 || parts[parts.length - 1].isEmpty()))) {
             problems.invalid(field + ".apiVersion", apiVersion, "version must not be empty");

@@ -11,6 +11,7 @@ import io.trireme.api.text.GoText;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -90,8 +91,9 @@ public final class CustomDefinitionRules {
 
     /** An update is warned only of the formats that it adds. */
     private static void warn(ObjectNode object, Optional<ObjectNode> before, Warnings warnings) {
-        List<String> known =
-                before.map(CustomDefinitionRules::unrecognizedFormats).orElse(List.of());
+        var known =
+                new HashSet<>(
+                        before.map(CustomDefinitionRules::unrecognizedFormats).orElse(List.of()));
         for (String format : unrecognizedFormats(object)) {
             if (!known.contains(format)) {
                 warnings.add("unrecognized format " + GoText.quoted(format));

@@ -209,7 +209,6 @@ public final class CustomResourceRules implements KindRules {
     private Verdict withRules(ObjectNode object, Optional<ObjectNode> before, Problems problems) {
         // The order of Kubernetes is: values, replicas, embedded objects, lists; replicas come last
         // here, since the other three are one check.
-
         replicas(object, problems);
         var errors = new ArrayList<>(problems.list());
         if (!evaluation.hasRules()) {

@@ -22,6 +22,9 @@ final class ContainerWarnings {
     private static final String USE_SECCOMP_FIELD =
             "non-functional in v1.27+; use the \"seccompProfile\" field instead";
 
+    /** A port is compared with at most this many earlier ones of its number. */
+    private static final int PORTS_COMPARED_MAX = 100;
+
     private final JsonNode pod;
     private final String field;
     private final Warnings warnings;
@@ -124,7 +127,9 @@ final class ContainerWarnings {
                                             at,
                                             relation + " port definition with " + other.field()));
         }
-        others.add(here);
+        if (others.size() < PORTS_COMPARED_MAX) {
+            others.add(here);
+        }
     }
 
     private static Optional<String> relation(Port one, Port other) {

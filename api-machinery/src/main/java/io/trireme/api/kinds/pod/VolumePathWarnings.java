@@ -86,7 +86,7 @@ final class VolumePathWarnings {
     private static void overlaps(String volume, List<File> files, Warnings warnings) {
         for (int i = 0; i < Math.min(files.size(), FILES_MAX) && !warnings.isFull(); i++) {
             for (File earlier : files.subList(0, i)) {
-                if (files.get(i).overlaps(earlier)) {
+                if (!warnings.isFull() && files.get(i).overlaps(earlier)) {
                     warnings.add(volume, "overlapping paths: " + files.get(i) + " with " + earlier);
                 }
             }

@@ -9,6 +9,7 @@ import io.trireme.api.kinds.storage.ClaimCheck;
 import io.trireme.api.names.Names;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -69,6 +70,12 @@ final class StatefulSetCheck {
         var closed = object.objectNode();
         object.path("spec").forEachEntry(closed::set);
         closed.remove(OPEN_TO_UPDATES);
+        // Defaulting overwrites these two, but the first release stored them as they were sent.
+        if (closed.get("volumeClaimTemplates") instanceof ArrayNode claims) {
+            closed.set("volumeClaimTemplates", claims.deepCopy());
+            Fields.objects(closed, "volumeClaimTemplates")
+                    .forEach(claim -> claim.remove(List.of("kind", "apiVersion")));
+        }
         return closed;
     }
 
