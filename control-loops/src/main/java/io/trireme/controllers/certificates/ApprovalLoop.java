@@ -49,7 +49,8 @@ public final class ApprovalLoop {
             MetricRegistry metrics) {
         var serving =
                 new ServingApproval(
-                        services, signer.map(CertificateSigner::apiServerHosts).orElse(Set.of()));
+                        services,
+                        () -> signer.map(CertificateSigner::apiServerHosts).orElse(Set.of()));
         WorkQueue<ObjectKey> queue = QueueLoop.queue(NAME, metrics);
         cache.addHandler(Handlers.each(request -> queue.add(ObjectKey.of(request))));
         return QueueLoop.of(

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,11 +32,11 @@ final class ServingApproval {
     private static final Logger log = LoggerFactory.getLogger(ServingApproval.class);
 
     private final Informer<Service> services;
-    private final Set<String> certifiedApiServerHosts;
+    private final Supplier<Set<String>> knownApiServerHosts;
 
-    ServingApproval(Informer<Service> services, Set<String> certifiedApiServerHosts) {
+    ServingApproval(Informer<Service> services, Supplier<Set<String>> knownApiServerHosts) {
         this.services = services;
-        this.certifiedApiServerHosts = certifiedApiServerHosts;
+        this.knownApiServerHosts = knownApiServerHosts;
     }
 
     /** Approves a request, or returns when to check it again. It never denies one. */
@@ -78,7 +79,7 @@ final class ServingApproval {
                         .map(EndpointSlice::getEndpoints)
                         .orElse(List.of());
         return Stream.concat(
-                        certifiedApiServerHosts.stream(),
+                        knownApiServerHosts.get().stream(),
                         endpoints.stream().flatMap(endpoint -> endpoint.getAddresses().stream()))
                 .toList();
     }

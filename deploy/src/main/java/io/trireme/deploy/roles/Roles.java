@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.apiserver.User;
 import io.trireme.client.ApiClient;
+import io.trireme.controllers.ClusterKeys;
 import io.trireme.controllers.ControllerManager;
 import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.deploy.config.ServerConfig;
@@ -52,6 +53,13 @@ public final class Roles implements AutoCloseable {
             ControllerManagerConfig controllers,
             Members members,
             Function<String, ApiClient> clients) {
+        private ClusterKeys keys() {
+            ClusterKeys keys = controllers.cluster().keys();
+            return new ClusterKeys(
+                    keys.certificates().map(signer -> new SignerWithMembers(signer, members::all)),
+                    keys.tokens());
+        }
+
         private ElectionConfig election(RolePreference preference, String lease) {
             return new ElectionConfig(
                     ControllerManagerConfig.LEASE_NAMESPACE,
@@ -78,6 +86,7 @@ public final class Roles implements AutoCloseable {
         var controllers =
                 ControllerManager.open(
                         parts.controllers()
+                                .withKeys(parts.keys())
                                 .withElection(
                                         parts.election(
                                                 CONTROLLERS, ControllerManagerConfig.LEASE_NAME)),
