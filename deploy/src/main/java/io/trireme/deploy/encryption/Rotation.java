@@ -8,11 +8,13 @@ import io.trireme.store.ClusterVersion;
 import io.trireme.store.Consistency;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
+import io.trireme.store.StoreException;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.Transaction;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +33,8 @@ final class Rotation {
     static final long REVISIONS_PER_KEY = 1L << 30;
 
     private static final int ATTEMPTS_MAX = 8;
+    private static final int ERASE_PAUSE_STEPS_LOGGED = 7;
+    private static final int ERASE_PAUSE_STEPS_MAX = 60;
 
     private final String name;
     private final String clusterId;
@@ -39,6 +43,9 @@ final class Rotation {
 
     /** The keyring's revision at an earlier step. */
     private Revision seen = Revision.ZERO;
+
+    private int erasePauseSteps;
+    private int pausedSteps;
 
     /** The last generation that this process has erased. */
     private volatile long erased;
@@ -76,12 +83,33 @@ final class Rotation {
             return false;
         }
         if (keyring.phase() == Phase.ERASING && erased(agreement) < keyring.generation()) {
-            store.erase(codec.revision());
-            erased = keyring.generation();
-            log.atInfo().addKeyValue("generation", erased).log("old values erased from disk");
-            return true;
+            return erase(codec);
         }
         return store.status().role() == StoreStatus.Role.LEADER && lead(codec, agreement);
+    }
+
+    /**
+     * An attempt may rewrite the whole state, so each failure doubles the pause before the next.
+     */
+    private boolean erase(Codec codec) {
+        if (pausedSteps++ < erasePauseSteps) {
+            return false;
+        }
+        pausedSteps = 0;
+        erasePauseSteps = Math.min(2 * erasePauseSteps + 1, ERASE_PAUSE_STEPS_MAX);
+        try {
+            store.erase(codec.revision());
+        } catch (StoreException e) {
+            // An election or a snapshot transfer fails the first attempts.
+            log.atLevel(erasePauseSteps < ERASE_PAUSE_STEPS_LOGGED ? Level.DEBUG : Level.WARN)
+                    .addKeyValue("reason", e.getMessage())
+                    .log("old values are still on disk; will retry");
+            return false;
+        }
+        erasePauseSteps = 0;
+        erased = codec.keyring().generation();
+        log.atInfo().addKeyValue("generation", erased).log("old values erased from disk");
+        return true;
     }
 
     boolean isAllowed() {

@@ -121,6 +121,24 @@ final class RotationTest {
     }
 
     @Test
+    void failedErasingIsRepeatedAfterGrowingPauses() throws Exception {
+        var servers = encrypted();
+        servers.diskFull = true;
+        var _ = servers.running.get("a").rotate(Optional.empty());
+        for (int i = 0; i < 20; i++) {
+            servers.settle();
+        }
+        assertEquals(Progress.erasing, servers.status().progress());
+        assertTrue(servers.eraseAttempts <= 7 * TestServers.NAMES.size());
+
+        servers.diskFull = false;
+        for (int i = 0; i < 21; i++) {
+            servers.settle();
+        }
+        assertEquals(Progress.done, servers.status().progress());
+    }
+
+    @Test
     void encryptionWaitsForTheVersionAndForAKeyOnEveryServer() throws Exception {
         var servers = new TestServers(directory);
         servers.version = ClusterVersion.INITIAL;

@@ -13,6 +13,7 @@ import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
+import io.trireme.store.StoreException;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.Transaction;
 import io.trireme.store.TransactionOutcome;
@@ -46,6 +47,8 @@ final class TestServers {
     ClusterVersion version = ClusterVersion.ENCRYPTION;
     String leader = "a";
     long revisionsSkipped;
+    boolean diskFull;
+    int eraseAttempts;
 
     /** Counts down before and after each change; the server that reaches zero is killed. */
     int killAt = -1;
@@ -168,6 +171,10 @@ final class TestServers {
 
         @Override
         public void erase(Revision floor) {
+            eraseAttempts++;
+            if (diskFull) {
+                throw new StoreException.Unavailable("cannot erase yet: the disk is full");
+            }
             var _ = compact(floor);
             erased.put(name, floor);
         }

@@ -1,6 +1,7 @@
 package io.trireme.store.ratis;
 
 import io.trireme.store.StoreException;
+import io.trireme.store.ratis.files.DataDisk;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.RaftFiles;
 import io.trireme.store.ratis.leader.LogInternals;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
  * @param logEntry appends the erase command, and waits until this member has applied it and deleted
  *     the compacted rows; it can be repeated
  */
-record Erasure(RaftMember member, RocksRows rows, Runnable logEntry) {
+record Erasure(RaftMember member, RocksRows rows, DataDisk disk, Runnable logEntry) {
     void run() {
         try {
             erase(member.division());
@@ -49,6 +50,12 @@ record Erasure(RaftMember member, RocksRows rows, Runnable logEntry) {
         List<Path> abandonedSnapshots = list(directory.getTmpDir().toPath());
         logEntry.run();
         abandonedSnapshots.forEach(DataFolder::deleteTree);
+        // The checkpoints keep the old files, and a full disk would stop all members at once.
+        long shortfall = disk.shortfallBytes(rows.sizeBytes());
+        require(
+                shortfall == 0,
+                "the data directory's disk needs %d MiB more free space"
+                        .formatted(Math.ceilDiv(shortfall, 1 << 20)));
         require(rows.rewriteFiles(), "the state was replaced or closed");
 
         LogInternals.closeSegment(log);

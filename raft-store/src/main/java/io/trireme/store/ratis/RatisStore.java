@@ -98,6 +98,7 @@ public final class RatisStore implements Store {
     private final Rounds expiry;
     private final Rounds space;
     private final DataFolder folder;
+    private final DataDisk disk;
     private final VersionUpgrade upgrade;
     private final Rounds versionWatch;
     private final MemberBootstrap participation;
@@ -137,6 +138,7 @@ public final class RatisStore implements Store {
     private RatisStore(MemberStart start, DataDisk disk, RocksRows rows, MetricRegistry registry) {
         this.config = start.config();
         this.folder = start.folder();
+        this.disk = disk;
         this.serving = new ServingState(config.self(), disk);
         this.rows = rows;
         this.own = new OwnRows(rows, serving, this::onFault);
@@ -302,7 +304,7 @@ public final class RatisStore implements Store {
                     awaitLinearizable();
                     awaitDeletion(floor);
                 };
-        new Erasure(member, rows, logEntry).run();
+        new Erasure(member, rows, disk, logEntry).run();
     }
 
     private <T extends CommandOutcome> T propose(Command command, Class<T> kind) {

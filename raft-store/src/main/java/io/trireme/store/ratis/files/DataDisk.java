@@ -72,6 +72,11 @@ public final class DataDisk {
         }
     }
 
+    /** The bytes that must be freed before a member can write so many more and go on. */
+    public long shortfallBytes(long bytes) {
+        return Math.max(0, bytes - (space().freeBytes() - roomMinBytes));
+    }
+
     /**
      * What to tell in place of a failure, if the disk is its cause. On a disk without room any
      * trouble with files counts as that: what else is wrong shows once there is room.

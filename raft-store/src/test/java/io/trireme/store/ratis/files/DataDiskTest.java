@@ -1,5 +1,6 @@
 package io.trireme.store.ratis.files;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -80,5 +81,13 @@ class DataDiskTest {
         assertTrue(scarce().findFull(damaged).isPresent());
         var broken = new Invariant.BrokenInvariantException("revisions grow");
         assertTrue(scarce().findFull(broken).isEmpty());
+    }
+
+    @Test
+    void shortfallLeavesTheRoomThatAMemberNeeds() throws IOException {
+        long size = roomy().space().sizeBytes();
+        assertEquals(0, roomy().shortfallBytes(1));
+        assertTrue(roomy().shortfallBytes(size + 1) > 0);
+        assertTrue(new DataDisk(folder, Files.getFileStore(folder), size).shortfallBytes(1) > 0);
     }
 }
