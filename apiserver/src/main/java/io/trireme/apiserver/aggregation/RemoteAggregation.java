@@ -79,8 +79,11 @@ public final class RemoteAggregation implements Aggregation, AutoCloseable {
         }
         try {
             return calls.forward(api, request, info, user);
-        } catch (ApiStatusException _) {
-            // As upstream: what is missing is told by the APIService, not by the reply.
+        } catch (ApiStatusException e) {
+            if (e.status().code() == 403) {
+                throw e;
+            }
+            // As in Kubernetes, only the APIService's condition says what is missing.
             return unavailable("service unavailable");
         } catch (UpstreamException e) {
             return unavailable("error trying to reach service: " + e.getMessage());

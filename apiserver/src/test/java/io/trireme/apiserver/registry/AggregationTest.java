@@ -306,6 +306,22 @@ final class AggregationTest {
     }
 
     @Test
+    void groupThatTheBackendWouldTrimIsForbidden() throws Exception {
+        register();
+        awaitReason("Passed");
+        var headers =
+                HttpHeaders.of("Impersonate-User", "carol")
+                        .and("Impersonate-Group", "system:masters")
+                        .and("Impersonate-Group", "dev ");
+
+        var answer = registry.call("GET", THINGS, headers, "");
+
+        assertEquals(403, answer.status());
+        assertTrue(answer.body().contains("surrounding spaces"), answer.body());
+        assertEquals(List.of(), remote.forwarded());
+    }
+
+    @Test
     void redirectOfTheBackendIsABadGateway() throws Exception {
         register();
         awaitReason("Passed");
