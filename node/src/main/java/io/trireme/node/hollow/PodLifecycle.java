@@ -78,6 +78,11 @@ final class PodLifecycle {
             String text = status().getStartTime();
             return text == null ? now : Instant.parse(text);
         }
+
+        /** A time of a container's state, which a status written by someone else may lack. */
+        private Instant timeOrSeen(String text) {
+            return text == null ? seenAt : Instant.parse(text);
+        }
     }
 
     static Step next(Situation situation) {
@@ -94,7 +99,7 @@ final class PodLifecycle {
         }
         ContainerState state = containers.getFirst().getState();
         if (state.getRunning() != null) {
-            return run(situation, Instant.parse(state.getRunning().getStartedAt()));
+            return run(situation, situation.timeOrSeen(state.getRunning().getStartedAt()));
         }
         if (state.getTerminated() != null) {
             return restart(situation, containers.getFirst());
@@ -166,7 +171,7 @@ final class PodLifecycle {
     }
 
     private static Step restart(Situation situation, ContainerStatus ended) {
-        Instant endedAt = Instant.parse(ended.getState().getTerminated().getFinishedAt());
+        Instant endedAt = situation.timeOrSeen(ended.getState().getTerminated().getFinishedAt());
         Duration left =
                 backoff(ended.getRestartCount()).minus(Duration.between(endedAt, situation.now()));
         return left.isPositive()
@@ -208,7 +213,7 @@ final class PodLifecycle {
         int exitCode = needed.compareTo(limit) > 0 ? 137 : 0;
         var state =
                 ReportedStatus.terminated(
-                        Instant.parse(first.getState().getRunning().getStartedAt()),
+                        situation.timeOrSeen(first.getState().getRunning().getStartedAt()),
                         situation.now(),
                         exitCode);
         return new Step.Report(

@@ -75,6 +75,37 @@ final class PodLifecycleTest {
     }
 
     @Test
+    void containerStatesWithoutTimesCountFromWhenThePodWasSeen() {
+        Pod pod = pod(Map.of("hollow.trireme.io/run-ms", "5000")).build();
+        Pod running = reported(pod, next(pod, Duration.ofSeconds(1)));
+        Pod ended = reported(running, next(running, Duration.ofSeconds(6)));
+        running.getStatus()
+                .getContainerStatuses()
+                .getFirst()
+                .getState()
+                .getRunning()
+                .setStartedAt(null);
+        ended.getStatus()
+                .getContainerStatuses()
+                .getFirst()
+                .getState()
+                .getTerminated()
+                .setFinishedAt(null);
+
+        assertEquals(
+                new Step.Wait(Optional.of(Duration.ofSeconds(3))),
+                next(running, Duration.ofSeconds(2)));
+        assertEquals(
+                new Step.Wait(Optional.of(Duration.ofSeconds(3))),
+                next(ended, Duration.ofSeconds(7)));
+        running.getMetadata().setDeletionTimestamp(START.plusSeconds(30).toString());
+        running.getMetadata().setDeletionGracePeriodSeconds(30L);
+        assertEquals(
+                "Succeeded",
+                reported(running, next(running, Duration.ofSeconds(2))).getStatus().getPhase());
+    }
+
+    @Test
     void readinessProbeDelaysReady() {
         Pod pod =
                 pod(Map.of())
