@@ -145,7 +145,9 @@ public final class ExternalAuthentication implements AutoCloseable {
                 reloads.increment("failure");
                 LOG.atError()
                         .addKeyValue("file", file.orElseThrow())
-                        .addKeyValue("reason", e)
+                        .addKeyValue(
+                                "reason",
+                                e instanceof IllegalArgumentException ? e.getMessage() : e)
                         .log(
                                 "cannot reload the authentication configuration; keeping the last one");
             }
