@@ -162,7 +162,7 @@ final class ServerKeys {
                 keyring.configuredKeys().contains(missing)
                         ? "which %s does not have; put it back there"
                                 .formatted(EncryptionSettings.PROVIDER_CONFIG)
-                        : "but %s %s; copy that file from another server"
+                        : "but %s %s; copy that file from another server, or put back your copy of it"
                                 .formatted(
                                         file, keys.isEmpty() ? "has no key" : "has only " + keys);
         return "the stored data needs the encryption key %s, %s. The data is unchanged. If the key is lost, set %s: true"
