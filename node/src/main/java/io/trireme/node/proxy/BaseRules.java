@@ -2,8 +2,9 @@ package io.trireme.node.proxy;
 
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
-import io.trireme.node.proxy.NftObject.Chain;
-import io.trireme.node.proxy.NftObject.NamedSet;
+import io.trireme.node.linux.NftObject;
+import io.trireme.node.linux.NftObject.Chain;
+import io.trireme.node.linux.NftObject.NamedSet;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -4,9 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
-import io.trireme.node.proxy.NftObject.Chain;
-import io.trireme.node.proxy.NftObject.Element;
-import io.trireme.node.proxy.NftObject.NamedSet;
+import io.trireme.node.linux.NftObject;
+import io.trireme.node.linux.NftObject.Chain;
+import io.trireme.node.linux.NftObject.Element;
+import io.trireme.node.linux.NftObject.NamedSet;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,6 +1,7 @@
 package io.trireme.node.proxy;
 
 import io.trireme.client.ObjectKey;
+import io.trireme.node.linux.NftObject;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,6 +6,7 @@ import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.Nftables;
+import io.trireme.node.linux.Transaction;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,14 +125,16 @@ public final class ServiceProxy implements AutoCloseable {
         ServiceChanges.Batch batch = changes.takeAll(node);
         Ruleset.Change change = ruleset.update(batch.plans());
         try {
-            nftables.apply(Transaction.full(ruleset.objects(), nftables.list(BaseRules.TABLE)));
+            nftables.apply(
+                    Transaction.full(
+                            BaseRules.TABLE, ruleset.objects(), nftables.list(BaseRules.TABLE)));
         } catch (CommandException e) {
             // Another version, or another program, may have defined a base chain differently.
             metrics.syncFailed();
             log.atWarn()
                     .addKeyValue("cause", e.getMessage())
                     .log("cannot rewrite the Service table; replacing it");
-            nftables.apply(Transaction.replace(ruleset.objects()));
+            nftables.apply(Transaction.replace(BaseRules.TABLE, ruleset.objects()));
         }
         failingSince = OptionalLong.empty();
         written = true;
@@ -169,7 +172,7 @@ public final class ServiceProxy implements AutoCloseable {
             return;
         }
         Ruleset.Change change = ruleset.update(batch.plans());
-        String script = Transaction.incremental(change.added(), change.deleted());
+        String script = Transaction.incremental(BaseRules.TABLE, change.added(), change.deleted());
         if (!script.isEmpty()) {
             nftables.apply(script);
         }

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.trireme.client.ObjectKey;
+import io.trireme.node.linux.Transaction;
 
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +101,6 @@ final class RulesetTest {
     }
 
     private static String script(Ruleset.Change change) {
-        return Transaction.incremental(change.added(), change.deleted());
+        return Transaction.incremental(BaseRules.TABLE, change.added(), change.deleted());
     }
 }

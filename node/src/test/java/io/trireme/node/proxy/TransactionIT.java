@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trireme.node.linux.NetworkNamespace;
 import io.trireme.node.linux.Nftables;
+import io.trireme.node.linux.Transaction;
 
 import org.junit.jupiter.api.Test;
 
@@ -20,17 +21,22 @@ final class TransactionIT {
             var nftables = new Nftables(namespace.commands());
             var random = new Random(1);
             var ruleset = new Ruleset(NODE);
-            nftables.apply(Transaction.full(ruleset.objects(), nftables.list(BaseRules.TABLE)));
+            nftables.apply(
+                    Transaction.full(
+                            BaseRules.TABLE, ruleset.objects(), nftables.list(BaseRules.TABLE)));
 
             for (int step = 0; step < 40; step++) {
                 Ruleset.Change change = ruleset.update(TestService.randomPlans(random, NODE));
-                nftables.apply(Transaction.incremental(change.added(), change.deleted()));
+                nftables.apply(
+                        Transaction.incremental(BaseRules.TABLE, change.added(), change.deleted()));
             }
 
             List<String> incremental = contents(namespace);
-            nftables.apply(Transaction.full(ruleset.objects(), nftables.list(BaseRules.TABLE)));
+            nftables.apply(
+                    Transaction.full(
+                            BaseRules.TABLE, ruleset.objects(), nftables.list(BaseRules.TABLE)));
             assertEquals(incremental, contents(namespace));
-            nftables.apply(Transaction.replace(ruleset.objects()));
+            nftables.apply(Transaction.replace(BaseRules.TABLE, ruleset.objects()));
             assertEquals(incremental, contents(namespace));
         }
     }

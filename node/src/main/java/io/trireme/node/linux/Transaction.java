@@ -1,11 +1,8 @@
-package io.trireme.node.proxy;
+package io.trireme.node.linux;
 
-import static io.trireme.node.proxy.BaseRules.TABLE;
-
-import io.trireme.node.linux.Nftables;
-import io.trireme.node.proxy.NftObject.Chain;
-import io.trireme.node.proxy.NftObject.Element;
-import io.trireme.node.proxy.NftObject.NamedSet;
+import io.trireme.node.linux.NftObject.Chain;
+import io.trireme.node.linux.NftObject.Element;
+import io.trireme.node.linux.NftObject.NamedSet;
 
 import java.util.Collection;
 import java.util.HashSet;
@@ -15,16 +12,21 @@ import java.util.StringJoiner;
 import java.util.function.Function;
 
 /**
- * The nft scripts that change the table. An object is added before its use and deleted after it.
+ * The nft scripts that change a table, which is given as family and name. An object is added before
+ * its use and deleted after it.
  */
-final class Transaction {
+public final class Transaction {
+    private final String table;
     private final StringBuilder script = new StringBuilder();
 
-    private Transaction() {}
+    private Transaction(String table) {
+        this.table = table;
+    }
 
     /** Changes a table whose content is known. The script is empty if nothing changes. */
-    static String incremental(Collection<NftObject> added, Collection<NftObject> deleted) {
-        var transaction = new Transaction();
+    public static String incremental(
+            String table, Collection<NftObject> added, Collection<NftObject> deleted) {
+        var transaction = new Transaction(table);
         transaction.elements("delete", deleted, Element::key);
         transaction.declare(added);
         transaction.fill(added);
@@ -36,10 +38,11 @@ final class Transaction {
     }
 
     /**
-     * Rewrites a table of which only the names are known. The sets of session affinity are kept,
-     * and so are the base chains, which stay attached to their hooks.
+     * Rewrites a table of which only the names are known. Learned sets are kept, and so are the
+     * base chains, which stay attached to their hooks.
      */
-    static String full(Collection<NftObject> objects, Nftables.Contents existing) {
+    public static String full(
+            String table, Collection<NftObject> objects, Nftables.Contents existing) {
         var chains = new HashSet<>(only(Chain.class, objects).stream().map(Chain::name).toList());
         var learned =
                 new HashSet<>(
@@ -47,7 +50,7 @@ final class Transaction {
                                 .filter(NamedSet::learned)
                                 .map(NamedSet::name)
                                 .toList());
-        var transaction = new Transaction();
+        var transaction = new Transaction(table);
         transaction.command("add table", "");
         transaction.command("flush table", "");
         transaction.delete(
@@ -58,9 +61,9 @@ final class Transaction {
         return transaction.script.toString();
     }
 
-    /** Replaces the table, whatever it holds. Session affinity is lost. */
-    static String replace(Collection<NftObject> objects) {
-        var transaction = new Transaction();
+    /** Replaces the table, whatever it holds. Learned elements are lost. */
+    public static String replace(String table, Collection<NftObject> objects) {
+        var transaction = new Transaction(table);
         transaction.command("add table", "");
         transaction.command("delete table", "");
         transaction.command("add table", "");
@@ -106,7 +109,7 @@ final class Transaction {
     }
 
     private void command(String verb, String rest) {
-        script.append(verb).append(' ').append(TABLE).append(' ').append(rest).append('\n');
+        script.append(verb).append(' ').append(table).append(' ').append(rest).append('\n');
     }
 
     private static <T> List<T> only(Class<T> type, Collection<NftObject> objects) {

@@ -1,9 +1,9 @@
-package io.trireme.node.proxy;
+package io.trireme.node.linux;
 
 import java.util.List;
 
-/** A set, chain or element of the proxy's table. */
-sealed interface NftObject {
+/** A set, chain or element of an nftables table. */
+public sealed interface NftObject {
     /**
      * A set or a map.
      *
@@ -11,11 +11,11 @@ sealed interface NftObject {
      */
     record NamedSet(String name, boolean map, String definition, boolean learned)
             implements NftObject {
-        static NamedSet set(String name, String definition) {
+        public static NamedSet set(String name, String definition) {
             return new NamedSet(name, false, definition, false);
         }
 
-        static NamedSet map(String name, String definition) {
+        public static NamedSet map(String name, String definition) {
             return new NamedSet(name, true, definition, false);
         }
     }
@@ -26,7 +26,7 @@ sealed interface NftObject {
      * @param hook the type, hook and priority of a base chain; empty for others
      */
     record Chain(String name, String hook, List<String> rules) implements NftObject {
-        Chain(String name, List<String> rules) {
+        public Chain(String name, List<String> rules) {
             this(name, "", rules);
         }
     }
