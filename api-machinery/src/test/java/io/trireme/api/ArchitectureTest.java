@@ -27,6 +27,7 @@ class ArchitectureTest {
                             "io.trireme.api..",
                             "tools.jackson..",
                             "io.fabric8.kubernetes.api.model",
+                            "io.fabric8.kubernetes.api.model.networking.v1",
                             "org.yaml.snakeyaml..",
                             "org.bouncycastle.asn1..",
                             "dev.cel..",

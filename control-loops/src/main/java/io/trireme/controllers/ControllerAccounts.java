@@ -43,6 +43,7 @@ final class ControllerAccounts {
                             "legacy-service-account-token-cleaner"),
                     entry("local-volume-provisioner-controller", "local-volume-provisioner"),
                     entry("namespace-controller", "namespace-controller"),
+                    entry("network-policy-controller", "network-policy-controller"),
                     entry("node-ipam-controller", "node-controller"),
                     entry("node-lifecycle-controller", "node-controller"),
                     entry("persistentvolume-attach-detach-controller", "attachdetach-controller"),

@@ -35,6 +35,7 @@ import io.trireme.controllers.localvolume.LocalProvisionerLoop;
 import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.TerminatingNamespaces;
 import io.trireme.controllers.namespace.NamespaceLoop;
+import io.trireme.controllers.networkpolicy.NetworkPolicyLoop;
 import io.trireme.controllers.nodeipam.NodeIpamLoop;
 import io.trireme.controllers.nodelifecycle.NodeLifecycleLoop;
 import io.trireme.controllers.podgc.PodGcLoop;
@@ -123,6 +124,11 @@ final class Controllers {
                     new Entry(
                             MirrorLoop.NAME,
                             p -> MirrorLoop.of(p.caches(), p.workers(), p.metrics())),
+                    new Entry(
+                            NetworkPolicyLoop.NAME,
+                            p ->
+                                    NetworkPolicyLoop.of(
+                                            p.caches(), p.informers(), p.workers(), p.metrics())),
                     new Entry(
                             LoadBalancerLoop.NAME,
                             config -> config.cluster().network().loadBalancerPool().isPresent(),

@@ -1,5 +1,5 @@
 /**
- * Pure helpers over typed pods and nodes, shared by the controllers, the scheduler and the kubelet
+ * Pure helpers over typed pods, nodes and NetworkPolicies, shared by the controllers, the scheduler and the agent
  * so that they agree. This is the only package of the module that uses fabric8's models.
  */
 package io.trireme.api.pod;
