@@ -68,10 +68,21 @@ final class ArchitectureTest {
                     .belongToAnyOf(
                             InstantSource.class, Files.class, Thread.class, NodeContext.class);
 
+    @ArchTest
+    static final ArchRule policyPlanIsPure =
+            noClasses()
+                    .that()
+                    .haveNameMatching(
+                            ".*\\.policy\\.(Policy(Plan|Rules)?|LocalPod|IpBlocks|Intervals)")
+                    .should()
+                    .dependOnClassesThat()
+                    .haveNameMatching(
+                            ".*\\.(Commands|Nftables|Files|NodeContext|Informer|Deadline)");
+
     /** Only the agent knows all parts. The pod network is not listed: the proxy reads its types. */
     @ArchTest
     static final ArchRule partsAreIndependent =
-            slices().matching("io.trireme.node.(kubelet|proxy|loadbalancer|dns|hollow)..")
+            slices().matching("io.trireme.node.(kubelet|policy|proxy|loadbalancer|dns|hollow)..")
                     .should()
                     .notDependOnEachOther();
 }

@@ -158,7 +158,8 @@ final class AgentOptions {
             names = "--disable",
             split = ",",
             paramLabel = "PART",
-            description = "parts not to run: kubelet, network, proxy, load-balancer, dns")
+            description =
+                    "parts not to run: kubelet, network, network-policy, proxy, load-balancer, dns")
     private List<String> disabled = List.of();
 
     @Mixin private KubeletPolicyOptions policy;
@@ -294,7 +295,7 @@ final class AgentOptions {
                                 invalid(
                                         "--disable",
                                         name,
-                                        "kubelet, network, proxy, load-balancer or dns"));
+                                        "kubelet, network, network-policy, proxy, load-balancer or dns"));
     }
 
     static ConfigException invalid(String option, String value, String expected) {

@@ -24,8 +24,10 @@ import io.trireme.node.kubelet.server.KubeletServerConfig;
 import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
 import io.trireme.node.loadbalancer.ServiceAnnouncer;
+import io.trireme.node.network.NetworkGate;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
+import io.trireme.node.policy.PolicyEnforcer;
 import io.trireme.node.proxy.ServiceProxy;
 import io.trireme.node.task.Deadline;
 
@@ -36,6 +38,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -144,8 +147,9 @@ public final class Agent implements AutoCloseable {
                             new ClusterDnsConfig(clusterDns, dns.domain(), dns.resolvConf()),
                             node));
         }
+        NetworkGate gate = startNetworkPolicy(clusterDns);
         if (config.runs(AgentConfig.Part.KUBELET)) {
-            startKubelet(clusterDns);
+            startKubelet(clusterDns, gate);
         }
         log.atInfo()
                 .addKeyValue("node", config.nodeName())
@@ -155,7 +159,18 @@ public final class Agent implements AutoCloseable {
                 .log("agent started");
     }
 
-    private void startKubelet(InetAddress clusterDns) throws IOException {
+    private NetworkGate startNetworkPolicy(InetAddress clusterDns)
+            throws IOException, InterruptedException {
+        Path marker = config.dataDirectory().resolve("network-policy");
+        if (!config.runs(AgentConfig.Part.NETWORK_POLICY)) {
+            PolicyEnforcer.disable(marker);
+            return NetworkGate.OPEN;
+        }
+        var builtInDns = Optional.of(clusterDns).filter(_ -> config.runs(AgentConfig.Part.DNS));
+        return add(PolicyEnforcer.open(marker, builtInDns, node));
+    }
+
+    private void startKubelet(InetAddress clusterDns, NetworkGate gate) throws IOException {
         AgentConfig.KubeletSettings settings = config.kubelet();
         var runtime = add(GrpcContainerRuntime.open(settings.runtimeSocket(), node.eventLoops()));
         var kubeletConfig =
@@ -178,7 +193,7 @@ public final class Agent implements AutoCloseable {
                                             + resource
                                             + " for pods");
                         });
-        var kubelet = add(Kubelet.open(kubeletConfig, settings.policy(), node, runtime));
+        var kubelet = add(Kubelet.open(kubeletConfig, settings.policy(), node, runtime, gate));
         add(LogRotator.open(runtime));
         add(
                 LocalVolumeDirectories.open(

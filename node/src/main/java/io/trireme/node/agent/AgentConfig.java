@@ -37,6 +37,7 @@ public record AgentConfig(
     public enum Part {
         KUBELET,
         NETWORK,
+        NETWORK_POLICY,
         PROXY,
         LOAD_BALANCER,
         DNS
@@ -98,8 +99,14 @@ public record AgentConfig(
     }
 
     public boolean runs(Part part) {
-        // An announced address is of no use without the rules that forward its traffic.
-        return !disabled.contains(part) && (part != Part.LOAD_BALANCER || runs(Part.PROXY));
+        return !disabled.contains(part)
+                && switch (part) {
+                    // An announced address is of no use without the rules that forward its traffic.
+                    case LOAD_BALANCER -> runs(Part.PROXY);
+                    // Another CNI plugin brings its own enforcement.
+                    case NETWORK_POLICY -> runs(Part.NETWORK);
+                    case KUBELET, NETWORK, PROXY, DNS -> true;
+                };
     }
 
     private static void require(String what, String value, Function<String, List<String>> check) {

@@ -115,7 +115,7 @@ public final class NodeMachine {
     public void removeNetwork() throws IOException, InterruptedException {
         Files.deleteIfExists(config.cniConfigDirectory().resolve(CniConfig.FILE_NAME));
         for (String line : run("nft", "list", "tables").lines().toList()) {
-            if (line.matches("table \\w+ trireme-(load-balancer|network|proxy|dns)")) {
+            if (line.matches("table \\w+ trireme-(load-balancer|network|policy|proxy|dns)")) {
                 commands.run(List.of("nft", "-f", "-"), "delete " + line + "\n");
             }
         }

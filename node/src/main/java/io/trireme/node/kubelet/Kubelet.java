@@ -15,6 +15,7 @@ import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.status.NodeStatusReporter;
 import io.trireme.node.kubelet.worker.NodeView;
 import io.trireme.node.kubelet.worker.PodWorkers;
+import io.trireme.node.network.NetworkGate;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +48,8 @@ public final class Kubelet implements RunningPods, AutoCloseable {
             KubeletConfig config,
             KubeletPolicy policy,
             NodeContext context,
-            ContainerRuntime runtime) {
+            ContainerRuntime runtime,
+            NetworkGate network) {
         var machine = Machine.read(config.rootDirectory(), config.maxPods());
         Informer<Node> node =
                 context.informers()
@@ -62,7 +64,13 @@ public final class Kubelet implements RunningPods, AutoCloseable {
                         config, context, runtime, monitor, node, machine, allocatable);
         var view =
                 new NodeView(
-                        policy, capacity, allocatable, Path.of("/sys/fs/cgroup"), node, reporter);
+                        policy,
+                        capacity,
+                        allocatable,
+                        Path.of("/sys/fs/cgroup"),
+                        node,
+                        reporter,
+                        network);
         var workers = new PodWorkers(config, context, runtime, monitor, view);
         var statistics =
                 new NodeStatistics(

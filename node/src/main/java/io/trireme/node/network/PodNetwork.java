@@ -34,6 +34,9 @@ import java.util.stream.Stream;
  * state.
  */
 public final class PodNetwork implements AutoCloseable {
+    /** The bridge to which all pods of a node are attached. */
+    public static final String BRIDGE = NetworkPlan.BRIDGE;
+
     private static final Logger log = LoggerFactory.getLogger(PodNetwork.class);
     private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(30);
     private static final Duration SYNC_POLL_INTERVAL = Duration.ofMillis(200);

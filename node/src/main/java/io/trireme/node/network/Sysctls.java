@@ -29,9 +29,10 @@ final class Sysctls {
                 filterBridgedPackets("bridge/bridge-nf-call-iptables");
             } else {
                 forwardIpv6(plan.uplink());
-                filterBridgedPackets("bridge/bridge-nf-call-ip6tables");
             }
         }
+        // Also without an IPv6 range: pods have link-local addresses, which policies must cover.
+        filterBridgedPackets("bridge/bridge-nf-call-ip6tables");
     }
 
     private void forwardIpv6(String uplink) throws InterruptedException {

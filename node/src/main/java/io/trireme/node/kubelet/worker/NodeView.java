@@ -7,6 +7,7 @@ import io.trireme.client.informer.Informer;
 import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.pod.ResourceLimits;
 import io.trireme.node.kubelet.status.NodeStatusReporter;
+import io.trireme.node.network.NetworkGate;
 
 import java.nio.file.Path;
 import java.util.Map;
@@ -22,7 +23,8 @@ public record NodeView(
         Map<String, Quantity> allocatable,
         Path cgroupMount,
         Informer<Node> informer,
-        NodeStatusReporter reporter) {
+        NodeStatusReporter reporter,
+        NetworkGate network) {
     /**
      * The limits of all pods together. The eviction margin stays within them, to be used up first.
      */

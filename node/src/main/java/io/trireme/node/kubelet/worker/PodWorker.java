@@ -11,6 +11,8 @@ import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.retry.Backoff;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.kubelet.pod.AdmissionPlan;
+import io.trireme.node.kubelet.pod.PodAction;
+import io.trireme.node.kubelet.pod.PodOrigin;
 import io.trireme.node.kubelet.pod.PodPlan;
 import io.trireme.node.kubelet.pod.PodSituation;
 import io.trireme.node.kubelet.pod.PodStatusPlan;
@@ -30,6 +32,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -217,6 +220,7 @@ final class PodWorker {
         probers.update(new PodSituation(pod, runtime, actions.progress(Map.of(), failure)), status);
         var situation = new PodSituation(pod, runtime, actions.progress(probers.states(), failure));
         sandboxId = situation.findSandbox().map(SandboxInstance::id);
+        parts.network().update(desired, podNetworkAddresses(situation), this::wake);
         report(situation, info.get(), resizePending, gone);
         observed = true;
         if (situation.terminated()) {
@@ -226,8 +230,28 @@ final class PodWorker {
         if (inputChanged.getAndSet(false)) {
             actions.retryNow();
         }
-        actions.execute(situation, PodPlan.plan(situation));
+        actions.execute(situation, withoutEarlyStarts(situation, PodPlan.plan(situation)));
         return false;
+    }
+
+    private static List<String> podNetworkAddresses(PodSituation situation) {
+        return situation.hostNetwork() || situation.terminated()
+                ? List.of()
+                : situation.findSandbox().map(SandboxInstance::addresses).orElse(List.of());
+    }
+
+    /** Nothing runs in a new sandbox before its NetworkPolicies are enforced. */
+    private List<PodAction> withoutEarlyStarts(PodSituation situation, List<PodAction> plan)
+            throws InterruptedException {
+        String uid = desired.getMetadata().getUid();
+        boolean isNew =
+                sandboxId.isPresent()
+                        && situation.runtime().containers().stream()
+                                .noneMatch(
+                                        instance -> sandboxId.get().equals(instance.sandboxId()));
+        return isNew && !parts.network().mayStart(uid, PodOrigin.isStatic(uid))
+                ? plan.stream().filter(action -> !(action instanceof PodAction.Start)).toList()
+                : plan;
     }
 
     /** A pod that has ended by itself keeps its outcome. */

@@ -88,7 +88,8 @@ public final class PodWorkers implements AutoCloseable {
                         new PodFiles(root.resolve("pod-files"), config.podLogsDirectory()),
                         new ImagePuller(runtime, references),
                         new Checks(runtime, context.eventLoops()),
-                        new PodStatusWriter(context, pods));
+                        new PodStatusWriter(context, pods),
+                        node.network());
         this.staticPods =
                 new StaticPods(
                         parts, this, pods, node.informer(), node.policy().manifestDirectory());

@@ -13,6 +13,7 @@ import io.trireme.node.kubelet.probe.Checks;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
 import io.trireme.node.kubelet.volume.VolumeManager;
+import io.trireme.node.network.NetworkGate;
 
 /** The services that all pod workers share. */
 record WorkerParts(
@@ -29,7 +30,8 @@ record WorkerParts(
         PodFiles files,
         ImagePuller puller,
         Checks checks,
-        PodStatusWriter statusWriter) {
+        PodStatusWriter statusWriter,
+        NetworkGate network) {
 
     EventRecorder events() {
         return context.events();

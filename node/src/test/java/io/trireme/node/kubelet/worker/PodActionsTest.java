@@ -28,6 +28,7 @@ import io.trireme.node.kubelet.pod.RuntimePod;
 import io.trireme.node.kubelet.pod.SandboxInstance;
 import io.trireme.node.kubelet.reference.FakeNode;
 import io.trireme.node.kubelet.volume.VolumeManager;
+import io.trireme.node.network.NetworkGate;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
 
@@ -98,7 +99,8 @@ final class PodActionsTest {
                         new PodFiles(root.resolve("files"), root.resolve("logs")),
                         new ImagePuller(runtime, node.objects),
                         null,
-                        statusWriter);
+                        statusWriter,
+                        NetworkGate.OPEN);
         actions = new PodActions(parts, null, tasks, new Wakeup());
         node.objects.track(pod);
         await().until(

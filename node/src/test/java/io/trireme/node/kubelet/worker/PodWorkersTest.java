@@ -27,6 +27,7 @@ import io.trireme.node.kubelet.runtime.RuntimeMonitor;
 import io.trireme.node.kubelet.shutdown.ShutdownConfig;
 import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.status.NodeStatusReporter;
+import io.trireme.node.network.NetworkGate;
 
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -47,6 +48,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /** The workers and the node's status, between a fake API server and a runtime in memory. */
@@ -55,6 +59,7 @@ final class PodWorkersTest {
     private final Deque<Runnable> closers = new ArrayDeque<>();
     private FakeNode node = new FakeNode();
     private InMemoryRuntime runtime;
+    private NetworkGate network = NetworkGate.OPEN;
     private PodWorkers workers;
     private NodeStatusReporter reporter;
 
@@ -140,7 +145,8 @@ final class PodWorkersTest {
                                 allocatable,
                                 root.resolve("cgroup"),
                                 informer,
-                                reporter));
+                                reporter,
+                                network));
         monitor.start(workers::runtimeChanged, reporter::wake);
         workers.start();
         reporter.start();
@@ -189,6 +195,40 @@ final class PodWorkersTest {
                                                 one ->
                                                         one.getType().equals(type)
                                                                 && one.getStatus().equals(status)));
+    }
+
+    @Test
+    void containersWaitForTheNetworkGate() {
+        var wake = new AtomicReference<Runnable>();
+        var questions = new AtomicInteger();
+        var open = new AtomicBoolean();
+        network =
+                new NetworkGate() {
+                    @Override
+                    public void update(Pod pod, List<String> addresses, Runnable worker) {
+                        wake.set(worker);
+                    }
+
+                    @Override
+                    public boolean mayStart(String podUid, boolean isStatic) {
+                        questions.incrementAndGet();
+                        return open.get();
+                    }
+                };
+        start();
+        create("web", "Burstable");
+        awaitPod("web", pod -> pod.getStatus().getPodIP() != null);
+        await().until(
+                        () -> {
+                            wake.get().run();
+                            return questions.get() > 3;
+                        });
+        assertEquals(0, runtime.containerCount());
+
+        open.set(true);
+        wake.get().run();
+
+        awaitPod("web", PodStates::ready);
     }
 
     @Test

@@ -1,0 +1,137 @@
+package io.trireme.node.policy;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.trireme.api.pod.PeerGroup;
+import io.trireme.api.pod.TrafficPolicy;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.informer.EventHandler;
+import io.trireme.client.informer.Informer;
+import io.trireme.client.informer.InformerOptions;
+import io.trireme.node.NodeContext;
+import io.trireme.node.linux.IpPrefix;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** The policies, their published peers and this node's pods, as the API shows them. */
+final class PolicyCaches {
+    private static final String BY_GROUP = "peer-group";
+    private static final String BY_ADDRESS = "peer-address";
+
+    private final Informer<NetworkPolicy> policies;
+    private final Informer<EndpointSlice> slices;
+    private final Informer<Pod> pods;
+    private final Map<ObjectKey, Parsed> parsed = new ConcurrentHashMap<>();
+
+    private record Parsed(String version, Policy policy) {}
+
+    PolicyCaches(NodeContext context) {
+        policies = context.informers().informer(NetworkPolicy.class);
+        slices = context.informers().informer(EndpointSlice.class);
+        pods =
+                context.informers()
+                        .informer(
+                                Pod.class,
+                                InformerOptions.fields("spec.nodeName=" + context.nodeName()));
+    }
+
+    void subscribe(Runnable changed) {
+        slices.addIndex(BY_GROUP, slice -> findGroup(slice).stream().toList());
+        slices.addIndex(
+                BY_ADDRESS,
+                slice ->
+                        findGroup(slice).stream()
+                                .flatMap(_ -> slice.getEndpoints().stream())
+                                .flatMap(PolicyCaches::addresses)
+                                .map(InetAddress::getHostAddress)
+                                .distinct()
+                                .toList());
+        slices.addHandler(onChange(slice -> findGroup(slice).ifPresent(_ -> changed.run())));
+        pods.addHandler(onChange(_ -> changed.run()));
+        policies.addHandler(
+                onChange(
+                        policy -> {
+                            parsed.remove(ObjectKey.of(policy));
+                            changed.run();
+                        }));
+    }
+
+    boolean hasSynced() {
+        return policies.hasSynced() && slices.hasSynced() && pods.hasSynced();
+    }
+
+    List<Pod> pods() {
+        return pods.list();
+    }
+
+    List<Policy> policies(String namespace) {
+        return policies.listNamespace(namespace).stream().map(this::parse).toList();
+    }
+
+    List<EndpointSlice> slices(String group) {
+        return slices.byIndex(BY_GROUP, group);
+    }
+
+    /** Whether a group still lists an address of this pod for an earlier pod. */
+    boolean hasEarlierHolder(LocalPod pod) {
+        for (InetAddress address : pod.addresses()) {
+            if (slices.byIndex(BY_ADDRESS, address.getHostAddress()).stream()
+                    .flatMap(slice -> slice.getEndpoints().stream())
+                    .filter(endpoint -> addresses(endpoint).anyMatch(address::equals))
+                    .map(Endpoint::getTargetRef)
+                    .anyMatch(holder -> holder == null || !pod.uid().equals(holder.getUid()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Policy parse(NetworkPolicy policy) {
+        String version = policy.getMetadata().getResourceVersion();
+        return parsed.compute(
+                        ObjectKey.of(policy),
+                        (_, known) ->
+                                known != null && known.version().equals(version)
+                                        ? known
+                                        : new Parsed(version, new Policy(TrafficPolicy.of(policy))))
+                .policy();
+    }
+
+    private static Optional<String> findGroup(EndpointSlice slice) {
+        return PeerGroup.findId(slice.getMetadata());
+    }
+
+    private static Stream<InetAddress> addresses(Endpoint endpoint) {
+        return endpoint.getAddresses().stream()
+                .flatMap(text -> IpPrefix.parseAddress(text).stream());
+    }
+
+    private static <T extends HasMetadata> EventHandler<T> onChange(Consumer<T> action) {
+        return new EventHandler<>() {
+            @Override
+            public void added(T object) {
+                action.accept(object);
+            }
+
+            @Override
+            public void updated(T before, T after) {
+                action.accept(before);
+                action.accept(after);
+            }
+
+            @Override
+            public void deleted(T object) {
+                action.accept(object);
+            }
+        };
+    }
+}
