@@ -1,5 +1,7 @@
 package io.trireme.controllers.networkpolicy;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
@@ -13,7 +15,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -37,9 +38,10 @@ record PeerSlicePlan(
     /** The properties that all endpoints of a slice share. */
     private record Kind(String addressType, int port) {
         static Kind of(EndpointSlice slice) {
-            Integer port =
-                    slice.getPorts().isEmpty() ? null : slice.getPorts().getFirst().getPort();
-            return new Kind(slice.getAddressType(), Objects.requireNonNullElse(port, 0));
+            // The API server writes a slice's empty lists as null.
+            List<EndpointPort> ports = requireNonNullElse(slice.getPorts(), List.of());
+            Integer port = ports.isEmpty() ? null : ports.getFirst().getPort();
+            return new Kind(slice.getAddressType(), requireNonNullElse(port, 0));
         }
     }
 
@@ -103,7 +105,7 @@ record PeerSlicePlan(
     private static List<Member> membersOf(EndpointSlice slice) {
         int port = Kind.of(slice).port();
         var members = new ArrayList<Member>();
-        for (Endpoint endpoint : slice.getEndpoints()) {
+        for (Endpoint endpoint : requireNonNullElse(slice.getEndpoints(), List.<Endpoint>of())) {
             String uid = endpoint.getTargetRef() == null ? "" : endpoint.getTargetRef().getUid();
             endpoint.getAddresses().forEach(address -> members.add(new Member(address, port, uid)));
         }

@@ -38,6 +38,16 @@ final class PeerSlicePlanTest {
     }
 
     @Test
+    void emptyListsMayBeNull() {
+        List<EndpointSlice> existing = PeerSlicePlan.of("g", members(0, 1), List.of()).create();
+        existing.getFirst().setPorts(null);
+        assertEquals(List.of(2), sizes(PeerSlicePlan.of("g", members(0, 2), existing).update()));
+
+        existing.getFirst().setEndpoints(null);
+        assertEquals(existing, PeerSlicePlan.of("g", List.of(), existing).delete());
+    }
+
+    @Test
     void eachFamilyAndPortHasItsOwnSlice() {
         var members =
                 List.of(

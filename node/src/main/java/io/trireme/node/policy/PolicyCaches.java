@@ -50,7 +50,7 @@ final class PolicyCaches {
                 BY_ADDRESS,
                 slice ->
                         findGroup(slice).stream()
-                                .flatMap(_ -> slice.getEndpoints().stream())
+                                .flatMap(_ -> endpoints(slice))
                                 .flatMap(PolicyCaches::addresses)
                                 .map(InetAddress::getHostAddress)
                                 .distinct()
@@ -85,7 +85,7 @@ final class PolicyCaches {
     boolean hasEarlierHolder(LocalPod pod) {
         for (InetAddress address : pod.addresses()) {
             if (slices.byIndex(BY_ADDRESS, address.getHostAddress()).stream()
-                    .flatMap(slice -> slice.getEndpoints().stream())
+                    .flatMap(slice -> endpoints(slice))
                     .filter(endpoint -> addresses(endpoint).anyMatch(address::equals))
                     .map(Endpoint::getTargetRef)
                     .anyMatch(holder -> holder == null || !pod.uid().equals(holder.getUid()))) {
@@ -108,6 +108,10 @@ final class PolicyCaches {
 
     private static Optional<String> findGroup(EndpointSlice slice) {
         return PeerGroup.findId(slice.getMetadata());
+    }
+
+    private static Stream<Endpoint> endpoints(EndpointSlice slice) {
+        return Stream.ofNullable(slice.getEndpoints()).flatMap(List::stream);
     }
 
     private static Stream<InetAddress> addresses(Endpoint endpoint) {

@@ -1,5 +1,9 @@
 package io.trireme.node.policy;
 
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.api.pod.PeerGroup;
 import io.trireme.api.pod.TrafficPolicy.Direction;
@@ -119,13 +123,13 @@ final class PolicyPlan {
     private void addPublished(GroupSet set, EndpointSlice slice) {
         List<String> suffixes =
                 set.group() instanceof PeerGroup.NamedPort
-                        ? slice.getPorts().stream()
+                        ? requireNonNullElse(slice.getPorts(), List.<EndpointPort>of()).stream()
                                 .map(port -> port.getPort())
                                 .filter(port -> port != null && port > 0 && port <= 0xffff)
                                 .map(port -> " . " + port)
                                 .toList()
                         : List.of("");
-        slice.getEndpoints().stream()
+        requireNonNullElse(slice.getEndpoints(), List.<Endpoint>of()).stream()
                 .flatMap(endpoint -> endpoint.getAddresses().stream())
                 .flatMap(text -> IpPrefix.parseAddress(text).stream())
                 .forEach(address -> suffixes.forEach(suffix -> addMember(set, address, suffix)));

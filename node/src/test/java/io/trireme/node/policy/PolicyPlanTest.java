@@ -91,6 +91,16 @@ final class PolicyPlanTest {
     }
 
     @Test
+    void sliceWithNullListsAddsNothing() {
+        var policy = policy("p", app("web") + ",`egress`:[{`ports`:[{`port`:`web`}]}]");
+        var empty = new EndpointSlice();
+        empty.setPorts(null);
+        empty.setEndpoints(null);
+
+        assertEquals(plan(List.of(), policy), plan(List.of(empty), policy));
+    }
+
+    @Test
     void overlappingPortsAreMergedForEachProtocol() {
         String script =
                 script(

@@ -42,13 +42,13 @@ final class TestPolicies {
                                         .collect(Collectors.joining(","))));
     }
 
-    /** A slice as the controller publishes it. */
+    /** A slice as the API server returns it. */
     static EndpointSlice slice(PeerGroup group, String podUid, String address) {
         return parse(
                 EndpointSlice.class,
                 """
                 {`metadata`:{`namespace`:`kube-system`,`name`:`%s`,`labels`:{`%s`:`%s`,`%s`:`%s`}},
-                 `addressType`:`%s`,`ports`:[%s],
+                 `addressType`:`%s`,`ports`:%s,
                  `endpoints`:[{`addresses`:[`%s`],`targetRef`:{`uid`:`%s`}}]}"""
                         .formatted(
                                 PeerGroup.hash(group.id() + address),
@@ -57,7 +57,7 @@ final class TestPolicies {
                                 PeerGroup.ID_LABEL,
                                 group.id(),
                                 address.contains(":") ? "IPv6" : "IPv4",
-                                group instanceof PeerGroup.NamedPort ? "{`port`:8080}" : "",
+                                group instanceof PeerGroup.NamedPort ? "[{`port`:8080}]" : "null",
                                 address,
                                 podUid));
     }
