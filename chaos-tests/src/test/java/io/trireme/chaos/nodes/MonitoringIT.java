@@ -69,7 +69,6 @@ class MonitoringIT {
     }
 
     @Test
-    @Tag("chaos")
     void busyPodShowsInTopInTheSummaryAndInEveryQuery(@TempDir Path directory) throws Exception {
         namespace.create(BUSY);
         try (var prometheus = Prometheus.start(nodes, directory)) {
@@ -87,6 +86,10 @@ class MonitoringIT {
                 await().untilAsserted(() -> assertFalse(prometheus.query(query).isEmpty(), query));
             }
         }
+        await().untilAsserted(this::assertTopShowsEveryNode);
+    }
+
+    private void assertTopShowsEveryNode() throws IOException, InterruptedException {
         assertEquals(
                 RealNodes.NAMES,
                 namespace
