@@ -1,5 +1,7 @@
 package io.trireme.chaos;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -8,7 +10,8 @@ import com.tngtech.archunit.lang.ArchRule;
 
 /**
  * Faults are done to processes: no test here may look inside a server. leader-election is a library
- * for any program, so clients may use it.
+ * for any program, so clients may use it. CSI's generated stubs are a public protocol, which a
+ * test's driver speaks.
  */
 @AnalyzeClasses(packages = {"io.trireme.chaos", "io.trireme.clients"})
 final class ArchitectureTest {
@@ -16,12 +19,13 @@ final class ArchitectureTest {
     static final ArchRule serversAreKnownFromOutsideOnly =
             noClasses()
                     .should()
-                    .dependOnClassesThat()
-                    .resideInAnyPackage(
-                            "io.trireme.deploy..",
-                            "io.trireme.store..",
-                            "io.trireme.apiserver..",
-                            "io.trireme.controllers..",
-                            "io.trireme.scheduler..",
-                            "io.trireme.node..");
+                    .dependOnClassesThat(
+                            resideInAnyPackage(
+                                            "io.trireme.deploy..",
+                                            "io.trireme.store..",
+                                            "io.trireme.apiserver..",
+                                            "io.trireme.controllers..",
+                                            "io.trireme.scheduler..",
+                                            "io.trireme.node..")
+                                    .and(resideOutsideOfPackage("io.trireme.node.kubelet.csi.v1")));
 }
