@@ -125,6 +125,14 @@ public final class Trireme implements Runnable {
                         });
     }
 
+    /**
+     * picocli also suggests a command that has only one pair of letters in common with the word.
+     */
+    private static boolean sharesMostLetters(String command, String word) {
+        return 2 * command.chars().filter(letter -> word.indexOf(letter) >= 0).count()
+                >= command.length();
+    }
+
     private static int wrongUse(ParameterException exception) {
         var commandLine = exception.getCommandLine();
         var err = commandLine.getErr();
@@ -133,6 +141,10 @@ public final class Trireme implements Runnable {
             String alike =
                     unmatched.getSuggestions().stream()
                             .filter(commandLine.getSubcommands()::containsKey)
+                            .filter(
+                                    name ->
+                                            sharesMostLetters(
+                                                    name, unmatched.getUnmatched().getFirst()))
                             .findFirst()
                             .map(name -> "; is it " + name + "?")
                             .orElse("");
