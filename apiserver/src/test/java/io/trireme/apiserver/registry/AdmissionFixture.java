@@ -3,11 +3,22 @@ package io.trireme.apiserver.registry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.apiserver.AuditAnnotations;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.api.codec.Json;
+import io.trireme.apiserver.audit.AuditConfig;
+import io.trireme.apiserver.audit.Auditor;
+import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.registry.TestRegistry.Answer;
 import io.trireme.store.memory.InMemoryStore;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** A registry with a default service account, and short ways to write objects for admission. */
@@ -63,12 +74,30 @@ final class AdmissionFixture implements AutoCloseable {
         create(DEFAULT + "serviceaccounts", "{'metadata': {'name': 'default'}}");
     }
 
-    /** The audit annotations of a successful create. */
-    Map<String, String> annotationsOf(AuditAnnotations annotations, String target, String body)
-            throws InterruptedException {
-        var created = annotations.collect(() -> post(target, body));
-        assertEquals(201, created.status(), created::body);
-        var found = new TreeMap<>(annotations.snapshot());
+    /**
+     * The annotations of a successful create's audit event at a level, without those of
+     * authorization.
+     */
+    Map<String, String> annotationsOf(String level, Path directory, String target, String body)
+            throws IOException, InterruptedException {
+        Path policy =
+                Files.writeString(
+                        directory.resolve("policy.yaml"),
+                        "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: "
+                                + level
+                                + "}]}");
+        var log =
+                new AuditConfig.Log(directory.resolve("audit.log"), 0, 0, Duration.ZERO, false, 0);
+        var config = new AuditConfig(Optional.of(policy), Optional.of(log), Optional.empty());
+        try (var auditor = Auditor.open(config, new LabelledMetrics(), InstantSource.system())) {
+            auditor.start();
+            var created = registry.postAudited(auditor, target, json(body));
+            assertEquals(201, created.status(), created::body);
+        }
+        var found = new TreeMap<String, String>();
+        Json.parse(Files.readAllLines(log.path()).getLast().getBytes(UTF_8))
+                .path("annotations")
+                .forEachEntry((key, value) -> found.put(key, value.asString()));
         found.keySet().removeIf(key -> key.startsWith("authorization.k8s.io/"));
         return found;
     }

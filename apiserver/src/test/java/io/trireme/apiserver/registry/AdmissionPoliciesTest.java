@@ -9,12 +9,13 @@ import static io.trireme.apiserver.registry.AdmissionFixture.rule;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trireme.apiserver.AuditAnnotations;
 import io.trireme.apiserver.HttpHeaders;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
 import java.util.Map;
 
 /** What admission policies match and see, and who may write them. */
@@ -229,7 +230,7 @@ final class AdmissionPoliciesTest {
     }
 
     @Test
-    void auditActionAndAnnotationsReachTheAuditEvent() throws Exception {
+    void auditActionAndAnnotationsReachTheAuditEvent(@TempDir Path directory) throws Exception {
         api.create(
                 POLICIES,
                 policy(
@@ -248,7 +249,7 @@ final class AdmissionPoliciesTest {
                         "validation.policy.admission.k8s.io/validation_failure",
                         json(
                                 "[{'message':'no','policy':'p','binding':'p','expressionIndex':1,'validationActions':['Audit']}]")),
-                api.annotationsOf(new AuditAnnotations(), MAPS, MAP));
+                api.annotationsOf("Metadata", directory, MAPS, MAP));
     }
 
     @Test

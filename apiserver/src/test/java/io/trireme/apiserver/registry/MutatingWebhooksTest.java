@@ -11,11 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.apiserver.AuditAnnotations;
-
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -179,10 +179,11 @@ final class MutatingWebhooksTest {
     }
 
     @Test
-    void undecodablePatchFailsOpenUnlessTheRequestIsDenied() throws Exception {
+    void undecodablePatchFailsOpenUnlessTheRequestIsDenied(@TempDir Path directory)
+            throws Exception {
         register(rule("CREATE", "/v1/configmaps"), "no patch", ", 'failurePolicy': 'Ignore'");
 
-        var annotations = api.annotationsOf(new AuditAnnotations(), MAPS + "?dryRun=All", MAP);
+        var annotations = api.annotationsOf("Metadata", directory, MAPS + "?dryRun=All", MAP);
         allowed = false;
 
         assertEquals(
@@ -192,11 +193,9 @@ final class MutatingWebhooksTest {
     }
 
     @Test
-    void auditEventHasThePatchOnlyIfItHasBodies() throws Exception {
+    void auditEventHasThePatchOnlyIfItHasBodies(@TempDir Path directory) throws Exception {
         register(rule("CREATE", "/v1/configmaps"), add("/data", "{'k': 'v'}"), "");
         String identity = "{'configuration':'w1','webhook':'w.example.com',";
-        var withBodies = new AuditAnnotations();
-        withBodies.includeBodies();
 
         assertEquals(
                 Map.of(
@@ -204,12 +203,12 @@ final class MutatingWebhooksTest {
                         "seen",
                         "mutation.webhook.admission.k8s.io/round_0_index_0",
                         json(identity + "'mutated':true}")),
-                api.annotationsOf(new AuditAnnotations(), MAPS + "?dryRun=All", MAP));
+                api.annotationsOf("Metadata", directory, MAPS + "?dryRun=All", MAP));
         assertEquals(
                 json(
                         identity
                                 + "'patch':[{'op':'add','path':'/data','value':{'k':'v'}}],'patchType':'JSONPatch'}"),
-                api.annotationsOf(withBodies, MAPS, MAP)
+                api.annotationsOf("Request", directory, MAPS, MAP)
                         .get("patch.webhook.admission.k8s.io/round_0_index_0"));
     }
 }

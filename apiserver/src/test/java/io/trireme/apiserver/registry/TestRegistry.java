@@ -11,6 +11,7 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.QueryParameters;
+import io.trireme.apiserver.audit.Auditor;
 import io.trireme.apiserver.chain.BearerTokens;
 import io.trireme.apiserver.chain.RequestChain;
 import io.trireme.apiserver.chain.RequestLimits;
@@ -103,13 +104,13 @@ public final class TestRegistry implements AutoCloseable {
                         new Random(7),
                         metrics,
                         heapBytes);
-        chain = chain();
+        chain = chain(Auditor.off());
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> api.readiness().checks().values().stream().allMatch(String::isEmpty));
     }
 
-    private RequestChain chain() {
+    private RequestChain chain(Auditor auditor) {
         var tokens =
                 new BearerTokens(
                         tokenFile(), api.tokens(), new BootstrapTokens(api.reader(), clock));
@@ -140,7 +141,8 @@ public final class TestRegistry implements AutoCloseable {
                         new LabelledMetrics(),
                         new StatusReplies(),
                         clock,
-                        new Random(8)));
+                        new Random(8)),
+                auditor);
     }
 
     /** As a whole server has it. */
@@ -323,6 +325,18 @@ public final class TestRegistry implements AutoCloseable {
 
     Answer call(String method, String target, String body) throws InterruptedException {
         return call(method, target, HttpHeaders.EMPTY, body);
+    }
+
+    /** A POST by the administrator, through a request chain that reports to the auditor. */
+    Answer postAudited(Auditor auditor, String target, String body)
+            throws IOException, InterruptedException {
+        var reply = new ApiReply[1];
+        try (var audited = chain(auditor)) {
+            audited.handle(
+                    request("POST", target, identified(HttpHeaders.EMPTY), body),
+                    made -> reply[0] = made);
+        }
+        return whole(reply[0]);
     }
 
     /** Waits until the server has done what it does by itself after a write ({@link Settling}). */
