@@ -9,11 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fabric8.kubernetes.api.model.ConfigMap;
-import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDR;
 import io.trireme.api.pem.Pem;
@@ -194,16 +193,23 @@ final class AgentIT {
         }
     }
 
-    private static void assertWatchDelivers(Informer<ConfigMap> informer, String name)
+    private static void assertWatchDelivers(Informer<Service> informer, String name)
             throws InterruptedException {
-        var map = new ConfigMapBuilder().withNewMetadata().withNamespace("default").withName(name);
-        admin.resource(ConfigMap.class).create(map.endMetadata().build());
+        var service =
+                new ServiceBuilder().withNewMetadata().withNamespace("default").withName(name);
+        admin.resource(Service.class)
+                .create(
+                        service.endMetadata()
+                                .withNewSpec()
+                                .withClusterIP("None")
+                                .endSpec()
+                                .build());
         await().atMost(LIMIT)
                 .until(() -> informer.find(new ObjectKey("default", name)).isPresent());
     }
 
-    private static Informer<ConfigMap> syncedInformer(Agent agent) {
-        var informer = agent.context().informers().informer(ConfigMap.class);
+    private static Informer<Service> syncedInformer(Agent agent) {
+        var informer = agent.context().informers().informer(Service.class);
         await().atMost(LIMIT).until(informer::hasSynced);
         return informer;
     }
@@ -216,7 +222,9 @@ final class AgentIT {
                     List.of(Service.class, EndpointSlice.class, Node.class, ServiceCIDR.class)) {
                 agent.context().client().resource(type).list("", ListOptions.ALL);
             }
-            assertEquals(List.of(), AnnouncedPool.fetch(agent.context().client()).spans());
+            assertEquals(
+                    InetAddress.ofLiteral("203.0.113.1"),
+                    AnnouncedPool.fetch(agent.context().client()).spans().getFirst().first());
             assertEquals("10.0.0.10\n", Files.readString(data.resolve("agent/cluster-dns")));
             assertEquals(
                     PosixFilePermissions.fromString("rw-------"),
@@ -376,7 +384,7 @@ final class AgentIT {
                     data.resolve("agent/api-servers"),
                     "https://127.0.0.1:" + standby.getLocalPort());
             try (var agent = open(config("rotated", NO_TOKEN, server.address()), 340)) {
-                var informer = agent.context().informers().informer(ConfigMap.class);
+                var informer = agent.context().informers().informer(Service.class);
                 await().atMost(LIMIT).until(() -> !storedCertificate().equals(first));
                 assertWatchDelivers(informer, "after-rotation");
                 server.kill();
