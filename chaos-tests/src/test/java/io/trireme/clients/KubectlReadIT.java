@@ -1,5 +1,6 @@
 package io.trireme.clients;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -293,8 +294,15 @@ class KubectlReadIT {
     }
 
     @Test
-    void topFailsAsWithoutAMetricsServer() throws Exception {
-        shop.refuses("error: Metrics API not available", "top", "nodes");
-        shop.refuses("error: Metrics API not available", "top", "pods");
+    void topListsEveryNode() {
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () ->
+                                assertEquals(
+                                        List.of("NAME", "hollow-1", "hollow-2", "hollow-3"),
+                                        shop.succeed("top", "nodes")
+                                                .lines()
+                                                .map(line -> line.split(" ", 2)[0])
+                                                .toList()));
     }
 }
