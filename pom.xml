@@ -24,6 +24,7 @@
     <module>control-loops</module>
     <module>node</module>
     <module>metrics-server</module>
+    <module>chaos</module>
     <module>deploy</module>
     <module>chaos-tests</module>
     <module>benchmarks</module>
@@ -65,6 +66,7 @@
       <dependency><groupId>io.trireme</groupId><artifactId>metrics-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>control-loops</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.trireme</groupId><artifactId>chaos</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>deploy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.trireme</groupId><artifactId>chaos-tests</artifactId><version>${project.version}</version></dependency>
 

@@ -18,6 +18,7 @@
     <!-- What `./trireme` runs must be packaged before the tests start it. The install test boots its machines with it. -->
     <dependency><groupId>io.trireme</groupId><artifactId>deploy</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>chaos</artifactId></dependency>
     <!-- For a leader of the tests' own, a program like any other. -->
     <dependency><groupId>io.trireme</groupId><artifactId>leader-election</artifactId><scope>test</scope></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

@@ -21,6 +21,7 @@
     <dependency><groupId>io.trireme</groupId><artifactId>control-loops</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>metrics-server</artifactId></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>chaos</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>

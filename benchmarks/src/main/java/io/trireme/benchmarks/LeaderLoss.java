@@ -75,7 +75,7 @@ final class LeaderLoss {
     /** Kills a server, notes what it led and how long that was missed, and starts it again. */
     private void kill(String name, ClusterState before, String server)
             throws IOException, InterruptedException {
-        try (var workload = Workload.start(cluster, NAMESPACE, name)) {
+        try (var workload = Workload.start(cluster.endpoints(), NAMESPACE, name)) {
             long fault = System.nanoTime();
             cluster.kill(server);
             try (var probe = RoleProbe.start(cluster, NAMESPACE, name)) {

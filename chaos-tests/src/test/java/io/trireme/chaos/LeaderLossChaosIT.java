@@ -36,7 +36,7 @@ final class LeaderLossChaosIT {
             throws Exception {
         var kubectl = kubectl(cluster);
         roll(kubectl, 1).requireRolledOut();
-        try (var workload = Workload.start(cluster, NAMESPACE, "kept")) {
+        try (var workload = Workload.start(cluster.endpoints(), NAMESPACE, "kept")) {
             var faults = new Faults(cluster, kubectl, workload);
             var whole = whole(cluster);
             String raftLeader = whole.raftLeader().orElseThrow();

@@ -55,7 +55,7 @@ final class QuorumLossChaosIT {
         cluster.kubectl()
                 .runWithInput(Manifests.namespace(namespace), "apply", "-f", "-")
                 .requireSuccess();
-        try (var workload = Workload.start(cluster, namespace, "kept");
+        try (var workload = Workload.start(cluster.endpoints(), namespace, "kept");
                 var writes = RefusedWrites.prepare(cluster, namespace, "refused");
                 var health = SurvivorHealth.follow(cluster, survivor);
                 var lost = new LostServers(cluster, loss, others(survivor))) {

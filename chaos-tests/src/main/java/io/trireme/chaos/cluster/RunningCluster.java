@@ -1,5 +1,6 @@
 package io.trireme.chaos.cluster;
 
+import io.trireme.chaos.history.Endpoints;
 import io.trireme.client.tls.TlsContexts;
 
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -306,6 +308,15 @@ public final class RunningCluster implements AutoCloseable {
     /** One server's own address, past the balancer. */
     public URI apiAddress(String server) throws IOException {
         return address(server, "api-bind");
+    }
+
+    /** The balancer and every server, as the administrator. */
+    public Endpoints endpoints() throws IOException {
+        var addresses = new TreeMap<String, URI>();
+        for (String server : servers()) {
+            addresses.put(server, apiAddress(server));
+        }
+        return new Endpoints(balancer(), addresses, adminTls());
     }
 
     /** Where etcd's clients reach a server's store. */

@@ -47,7 +47,7 @@ final class RollingUpgradeIT {
         Kubectl kubectl = deploy(cluster);
         String pods = pods(kubectl);
         assertEquals(REPLICAS, pods.lines().count(), pods);
-        try (var workload = Workload.start(cluster, NAMESPACE, "upgrade")) {
+        try (var workload = Workload.start(cluster.endpoints(), NAMESPACE, "upgrade")) {
             long begun = System.nanoTime();
             upgrade.upgradeAll();
             assertEquals(List.of(1, 2, 2, 2), upgrade.versions());

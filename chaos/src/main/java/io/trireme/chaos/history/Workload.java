@@ -1,13 +1,11 @@
 package io.trireme.chaos.history;
 
-import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.history.Outages.Answer;
 import io.trireme.chaos.history.RegisterHistory.Read;
 import io.trireme.chaos.history.RegisterHistory.Write;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 
-import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,10 +64,10 @@ public final class Workload implements AutoCloseable {
      * @param namespace must exist
      * @param name begins the counters' names, so that a namespace may have several workloads
      */
-    public static Workload start(RunningCluster cluster, String namespace, String name)
-            throws IOException, InterruptedException {
+    public static Workload start(Endpoints cluster, String namespace, String name)
+            throws InterruptedException {
         var workload = new Workload(namespace, name);
-        SSLContext tls = cluster.adminTls();
+        SSLContext tls = cluster.tls();
         URI balancer = cluster.balancer();
         var writers = new ArrayList<Client>();
         for (String counter : workload.counters()) {
@@ -83,8 +81,8 @@ public final class Workload implements AutoCloseable {
             writers.add(() -> workload.write(client, counter, version));
         }
         workload.startWatch("balancer", workload.connect(balancer, tls));
-        for (String server : cluster.servers()) {
-            workload.startWatch(server, workload.connect(cluster.apiAddress(server), tls));
+        for (String server : cluster.servers().keySet()) {
+            workload.startWatch(server, workload.connect(cluster.servers().get(server), tls));
         }
         for (Client writer : writers) {
             workload.clients.add(workload.run(writer));
@@ -92,8 +90,8 @@ public final class Workload implements AutoCloseable {
         for (int i = 1; i <= BALANCED_READERS; i++) {
             workload.startReader("reader-" + i, workload.connect(balancer, tls));
         }
-        for (String server : cluster.servers()) {
-            var client = workload.connect(cluster.apiAddress(server), tls);
+        for (String server : cluster.servers().keySet()) {
+            var client = workload.connect(cluster.servers().get(server), tls);
             workload.servers.put(server, client);
             workload.startReader(server, client);
         }

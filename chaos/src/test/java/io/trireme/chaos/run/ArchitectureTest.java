@@ -1,0 +1,33 @@
+package io.trireme.chaos.run;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+
+@AnalyzeClasses(packages = "io.trireme.chaos", importOptions = ImportOption.DoNotIncludeTests.class)
+final class ArchitectureTest {
+    @ArchTest
+    static final ArchRule theLinearizabilityCheckerIsPure =
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.trireme.chaos.linear")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(
+                            "io.trireme.client..",
+                            "java.nio.file..",
+                            "java.net..",
+                            "java.util.concurrent..");
+
+    @ArchTest
+    static final ArchRule checkersAndReportKnowNoTargetOrScenario =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage("..chaos.linear", "..chaos.history", "..chaos.report")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage("..chaos.target", "..chaos.scenario", "..chaos.run");
+}
