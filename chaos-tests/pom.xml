@@ -68,6 +68,7 @@
       <!-- An hour of random faults, with a report: mvn -pl chaos-tests -am -Pnightly verify -->
       <id>nightly</id>
       <properties>
+        <faults.groups.excluded/>
         <faults.seconds>3600</faults.seconds>
         <faults.report>${project.build.directory}/random-faults.txt</faults.report>
       </properties>

@@ -25,6 +25,7 @@ import java.util.List;
  * all that was ever acknowledged, as soon as the others are back.
  */
 @ExtendWith(SharedCluster.class)
+@Tag("chaos")
 final class QuorumLossChaosIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -38,7 +39,6 @@ final class QuorumLossChaosIT {
     }
 
     @Test
-    @Tag("chaos")
     void followerRefusesWritesWhileLeaderAndFollowerAreKilled() throws Exception {
         String leader = whole().raftLeader().orElseThrow();
         String survivor = others(leader).getFirst();

@@ -1,5 +1,6 @@
 package io.trireme.chaos.faults;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -17,6 +18,7 @@ import java.util.Optional;
  * enough to be judged. {@code -Dfaults.seconds=N} sets the time, {@code -Dfaults.seed=N} the first
  * seed, {@code -Dfaults.report=FILE} writes down what happened.
  */
+@Tag("chaos")
 final class RandomFaultsIT {
     private static final Duration TIME = Duration.ofMinutes(1);
     private static final Duration ROUND = Duration.ofSeconds(60);

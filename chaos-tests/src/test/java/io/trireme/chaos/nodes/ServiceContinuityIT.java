@@ -56,6 +56,7 @@ final class ServiceContinuityIT {
     }
 
     @Test
+    @Tag("chaos")
     void killedRaftLeaderLosesNoRequest() throws Exception {
         var load = SteadyLoad.start(namespace, NODE);
         String leader =
