@@ -5,14 +5,12 @@ import io.trireme.api.GroupVersionKind;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.resource.ResourceDefinition;
 import io.trireme.api.resource.ResourceDefinition.Subresource;
+import io.trireme.api.text.Sha256;
 
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
@@ -269,13 +267,6 @@ public final class DiscoveryDocuments {
                         ? "v1beta1"
                         : stored.version();
         String text = stored.group() + "/" + version + "/" + stored.kind();
-        try {
-            byte[] digest =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(text.getBytes(StandardCharsets.UTF_8));
-            return Base64.getEncoder().encodeToString(Arrays.copyOf(digest, 8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return Base64.getEncoder().encodeToString(Arrays.copyOf(Sha256.of(text), 8));
     }
 }

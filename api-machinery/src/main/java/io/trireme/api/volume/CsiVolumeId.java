@@ -1,10 +1,7 @@
 package io.trireme.api.volume;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.trireme.api.text.Sha256;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /** The identity of a CSI volume, and the names that Kubernetes derives from it. */
@@ -28,7 +25,7 @@ public record CsiVolumeId(String driver, String handle) {
 
     /** The identity of a volume that a pod declares inline. */
     public static CsiVolumeId inline(String driver, String podUid, String volume) {
-        return new CsiVolumeId(driver, "csi-" + sha256(podUid + volume));
+        return new CsiVolumeId(driver, "csi-" + Sha256.hex(podUid + volume));
     }
 
     /** The name in a Node's {@code volumesAttached} and {@code volumesInUse}. */
@@ -38,20 +35,11 @@ public record CsiVolumeId(String driver, String handle) {
 
     /** The name of the VolumeAttachment for a node. */
     public String attachmentName(String node) {
-        return "csi-" + sha256(handle + driver + node);
+        return "csi-" + Sha256.hex(handle + driver + node);
     }
 
     /** The handle in a form that is safe as a file name. */
     public String handleHash() {
-        return sha256(handle);
-    }
-
-    private static String sha256(String text) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return Sha256.hex(handle);
     }
 }

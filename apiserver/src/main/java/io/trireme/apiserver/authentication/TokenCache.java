@@ -1,13 +1,9 @@
 package io.trireme.apiserver.authentication;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.tokens.TokenVerdict;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -27,15 +23,9 @@ final class TokenCache {
     }
 
     static String key(String token, List<String> audiences) {
-        try {
-            var digest = MessageDigest.getInstance("SHA-256");
-            for (String audience : audiences) {
-                digest.update((audience.length() + ":" + audience).getBytes(UTF_8));
-            }
-            return HexFormat.of().formatHex(digest.digest((":" + token).getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        var text = new StringBuilder();
+        audiences.forEach(audience -> text.append(audience.length()).append(':').append(audience));
+        return Sha256.hex(text + ":" + token);
     }
 
     synchronized Optional<TokenVerdict> find(String key) {

@@ -1,7 +1,6 @@
 package io.trireme.apiserver.chain;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.trireme.api.text.Sha256;
 import io.trireme.api.text.TextFiles;
 import io.trireme.apiserver.User;
 
@@ -11,13 +10,10 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,7 +81,7 @@ public final class TokenFile {
                         "line %d has more than four columns, so only its first group is used; quote the groups: \"group1,group2\""
                                 .formatted(number));
             }
-            String digest = digest(columns.get(0));
+            String digest = Sha256.hex(columns.get(0));
             Integer earlier = lineByDigest.put(digest, number);
             if (earlier != null) {
                 warnings.accept(
@@ -130,15 +126,6 @@ public final class TokenFile {
     }
 
     Optional<User> find(String token) {
-        return Optional.ofNullable(usersByDigest.get(digest(token)));
-    }
-
-    private static String digest(String token) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return Optional.ofNullable(usersByDigest.get(Sha256.hex(token)));
     }
 }

@@ -1,7 +1,6 @@
 package io.trireme.apiserver.registry;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.registry.cache.CachedObject;
 import io.trireme.apiserver.registry.object.Clock;
 import io.trireme.apiserver.registry.object.ObjectMeta;
@@ -16,8 +15,6 @@ import io.trireme.store.StoreStatus;
 
 import tools.jackson.databind.node.ObjectNode;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -77,12 +74,7 @@ public final class IdentityLease implements Chore {
      * machine would be one.
      */
     public static String name(String server) {
-        byte[] hash;
-        try {
-            hash = MessageDigest.getInstance("SHA-256").digest(server.getBytes(UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        byte[] hash = Sha256.of(server);
         var name = new StringBuilder("apiserver-");
         int bits = 0;
         int held = 0;

@@ -1,11 +1,12 @@
 package io.trireme.apiserver.tokens;
 
+import io.trireme.api.text.Sha256;
+
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
@@ -23,12 +24,7 @@ record TokenKey(String id, TokenAlgorithm algorithm, PublicKey key) {
     private static final int P256_BYTES = 32;
 
     static TokenKey of(PublicKey key) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
-            return new TokenKey(base64(digest), TokenAlgorithm.of(key), key);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return new TokenKey(base64(Sha256.of(key.getEncoded())), TokenAlgorithm.of(key), key);
     }
 
     boolean verifies(byte[] text, byte[] signature) {

@@ -1,10 +1,7 @@
 package io.trireme.apiserver.tokens;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.trireme.api.text.Sha256;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -27,25 +24,16 @@ final class VerifiedTokens {
             };
 
     boolean contains(String token) {
-        String digest = digest(token);
+        String digest = Sha256.hex(token);
         synchronized (digests) {
             return digests.get(digest) != null;
         }
     }
 
     void add(String token) {
-        String digest = digest(token);
+        String digest = Sha256.hex(token);
         synchronized (digests) {
             digests.put(digest, true);
-        }
-    }
-
-    private static String digest(String token) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }

@@ -1,16 +1,14 @@
 package io.trireme.deploy.pki;
 
+import io.trireme.api.text.Sha256;
 import io.trireme.deploy.config.ConfigException;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -104,12 +102,7 @@ public record EncryptionKey(String base64) {
 
     /** The first 16 hexadecimal digits of a key's SHA-256. */
     public static String idOf(byte[] secret) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(secret), 0, ID_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return Sha256.hex(secret).substring(0, 2 * ID_BYTES);
     }
 
     /** The id only, so that no key reaches a log. */

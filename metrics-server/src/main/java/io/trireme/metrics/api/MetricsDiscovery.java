@@ -2,14 +2,13 @@ package io.trireme.metrics.api;
 
 import io.trireme.api.GroupVersion;
 import io.trireme.api.discovery.MergedDiscovery;
+import io.trireme.api.text.Sha256;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -66,11 +65,8 @@ final class MetricsDiscovery {
 
     /** The entry of the OpenAPI index. Clients cache the document under its hash. */
     static String openApiUrl() {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(openApi());
-            return OPEN_API_PATH + "?hash=" + HexFormat.of().withUpperCase().formatHex(hash);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return OPEN_API_PATH
+                + "?hash="
+                + HexFormat.of().withUpperCase().formatHex(Sha256.of(openApi()));
     }
 }

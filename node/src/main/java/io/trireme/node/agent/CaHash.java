@@ -1,10 +1,9 @@
 package io.trireme.node.agent;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.trireme.api.text.Sha256;
+
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
-import java.util.HexFormat;
 import java.util.Locale;
 
 /** A CA's pin in kubeadm's format: the SHA-256 of its SubjectPublicKeyInfo (RFC 7469). */
@@ -28,12 +27,7 @@ public record CaHash(String hex) {
     }
 
     static String sha256(PublicKey key) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return Sha256.hex(key.getEncoded());
     }
 
     @Override

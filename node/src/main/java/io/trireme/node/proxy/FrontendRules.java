@@ -1,7 +1,6 @@
 package io.trireme.node.proxy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.trireme.api.text.Sha256;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
 import io.trireme.node.linux.NftObject;
@@ -9,10 +8,7 @@ import io.trireme.node.linux.NftObject.Chain;
 import io.trireme.node.linux.NftObject.Element;
 import io.trireme.node.linux.NftObject.NamedSet;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
@@ -178,12 +174,6 @@ final class FrontendRules {
     }
 
     private static String hash(List<String> lines) {
-        try {
-            byte[] text = String.join("\n", lines).getBytes(UTF_8);
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, 16);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return Sha256.hex(String.join("\n", lines)).substring(0, 32);
     }
 }

@@ -1,7 +1,6 @@
 package io.trireme.node.kubelet.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
 import io.trireme.serving.ClientCertificates;
@@ -9,12 +8,9 @@ import io.trireme.serving.ClientCertificates;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
@@ -68,7 +64,7 @@ final class Authenticator {
     }
 
     private Optional<User> findByToken(String token) throws InterruptedException {
-        String hash = hash(token);
+        String hash = Sha256.hex(token);
         var cached = tokens.find(hash);
         if (cached.isPresent()) {
             return cached.get();
@@ -86,15 +82,6 @@ final class Authenticator {
                     503, "Authentication error: the API server did not review the token");
         } finally {
             reviewPermits.release();
-        }
-    }
-
-    private static String hash(String token) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }
