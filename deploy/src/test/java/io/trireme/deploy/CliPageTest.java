@@ -151,7 +151,8 @@ final class CliPageTest {
                 .replace("%n", " ")
                 .replaceAll("\\s+", " ")
                 .replace("|", "\\|")
-                .replace("<", "&lt;")
+                // Not inside a code span, where an odd number of backticks follows.
+                .replaceAll("<(?=([^`]*`[^`]*`)*[^`]*$)", "&lt;")
                 .strip();
     }
 }
