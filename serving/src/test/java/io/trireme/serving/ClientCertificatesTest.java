@@ -89,17 +89,6 @@ final class ClientCertificatesTest {
             chain.addFirst(foreign.certificate());
         }
         var joe = foreign.client("CN=joe").certificate();
-        for (int i = 0; i < 8; i++) {
-            long t =
-                    java.lang.management.ManagementFactory.getThreadMXBean()
-                            .getCurrentThreadCpuTime();
-            var _ = certificates.find(joe, chain, Instant.now());
-            System.out.println(
-                    +(java.lang.management.ManagementFactory.getThreadMXBean()
-                                            .getCurrentThreadCpuTime()
-                                    - t)
-                            / 1e6);
-        }
         assertEquals(Optional.empty(), certificates.find(joe, chain, Instant.now()));
     }
 
