@@ -1,6 +1,9 @@
 package io.trireme.chaos.report;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -8,10 +11,21 @@ import java.nio.file.Path;
 public final class Report {
     private Report() {}
 
-    /** Writes the reports into a directory, which is created if necessary. */
+    /**
+     * Writes {@code index.html}, {@code report.json} and {@code junit.xml} into a directory, which
+     * is created if necessary. Earlier files of these names are replaced.
+     */
     public static void write(RunResult result, Path directory) throws IOException {
         Files.createDirectories(directory);
         Files.writeString(directory.resolve("report.json"), JsonReport.render(result));
         Files.writeString(directory.resolve("junit.xml"), JunitReport.render(result));
+        Files.writeString(directory.resolve("index.html"), HtmlReport.render(result, styleSheet()));
+    }
+
+    private static String styleSheet() throws IOException {
+        try (InputStream in = Report.class.getResourceAsStream("report.css")) {
+            // A browser turns CRLF into LF before it compares the policy's hash.
+            return new String(in.readAllBytes(), UTF_8).replace("\r\n", "\n");
+        }
     }
 }

@@ -79,6 +79,10 @@ final class Text {
         return String.format(Locale.ROOT, "%,d", number);
     }
 
+    static String percent(double share) {
+        return String.format(Locale.ROOT, "%.2f%%", share * 100);
+    }
+
     static double seconds(Duration duration) {
         return duration.toMillis() / 1e3;
     }
