@@ -3,10 +3,8 @@ package io.trireme.chaos.report;
 import static io.trireme.chaos.report.Text.id;
 import static io.trireme.chaos.report.Text.label;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.trireme.api.text.Sha256;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;
@@ -50,7 +48,7 @@ final class HtmlReport {
     private void head(String styleSheet) {
         String policy =
                 "default-src 'none'; style-src 'sha256-%s'; base-uri 'none'; form-action 'none'"
-                        .formatted(sha256(styleSheet));
+                        .formatted(Base64.getEncoder().encodeToString(Sha256.of(styleSheet)));
         html.empty("meta", "charset", "utf-8")
                 .empty("meta", "http-equiv", "Content-Security-Policy", "content", policy)
                 .empty("meta", "name", "viewport", "content", "width=device-width, initial-scale=1")
@@ -64,7 +62,8 @@ final class HtmlReport {
                         " · ",
                         run.target(),
                         TIME.format(run.started()),
-                        Text.duration(run.duration()));
+                        Text.duration(run.duration()),
+                        "seed " + run.seed());
         html.element(
                 "header",
                 () -> html.leaf("b", "Trireme chaos report").leaf("span", facts, "class", "muted"));
@@ -123,7 +122,7 @@ final class HtmlReport {
                     "li",
                     () ->
                             html.leaf("b", "Level " + level)
-                                    .leaf("span", Levels.SURVIVES.get(level))
+                                    .leaf("span", "Survives " + Levels.SURVIVES.get(level))
                                     .leaf("span", label(verdict), "class", "result"),
                     "class",
                     id(verdict));
@@ -232,15 +231,5 @@ final class HtmlReport {
 
     private void reason(Verdict verdict, String text) {
         html.leaf("p", text, "class", "reason " + id(verdict));
-    }
-
-    private static String sha256(String text) {
-        try {
-            return Base64.getEncoder()
-                    .encodeToString(
-                            MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
     }
 }

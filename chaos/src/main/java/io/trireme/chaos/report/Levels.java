@@ -7,13 +7,13 @@ final class Levels {
     /** What a cluster of each level survives, indexed by level. */
     static final List<String> SURVIVES =
             List.of(
-                    "A restart",
-                    "Lost data, back to a backup",
-                    "A lost store member",
-                    "A lost API server",
-                    "A lost leader",
-                    "A lost machine",
-                    "Maintenance under load");
+                    "a restart",
+                    "data loss, by a backup",
+                    "a lost store member",
+                    "a lost API server",
+                    "a lost leader",
+                    "a lost machine",
+                    "maintenance");
 
     static final int HIGHEST = SURVIVES.size() - 1;
 
