@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A pod on this node's pod network.
@@ -32,8 +34,14 @@ record LocalPod(Pod pod, List<InetAddress> addresses) {
     static List<LocalPod> merge(List<Pod> stored, List<LocalPod> reported) {
         var pods = new LinkedHashMap<String, LocalPod>();
         var holders = new HashMap<InetAddress, String>();
+        Set<String> reportedUids = reported.stream().map(LocalPod::uid).collect(Collectors.toSet());
         for (Pod pod : stored) {
-            if (TrafficPolicy.canSelect(pod)) {
+            // The labels of a mirror pod can be edited; those of its manifest count. Any user can
+            // create a mirror pod that names any uid, so it must not replace that pod.
+            String nodeUid = TrafficPolicy.nodeUidOf(pod);
+            boolean superseded =
+                    !nodeUid.equals(pod.getMetadata().getUid()) && reportedUids.contains(nodeUid);
+            if (TrafficPolicy.canSelect(pod) && !superseded) {
                 LocalPod local = of(pod, TrafficPolicy.addressesOf(pod));
                 pods.put(local.uid(), local);
                 local.addresses()
@@ -44,11 +52,7 @@ record LocalPod(Pod pod, List<InetAddress> addresses) {
             pods.merge(
                     report.uid(),
                     report,
-                    // The labels of a mirror pod can be edited; those of its manifest count.
-                    (known, _) ->
-                            known.pod().getMetadata().getUid().equals(report.uid())
-                                    ? new LocalPod(known.pod(), report.addresses())
-                                    : report);
+                    (known, _) -> new LocalPod(known.pod(), report.addresses()));
             report.addresses().forEach(address -> holders.put(address, report.uid()));
         }
         var merged = new ArrayList<LocalPod>();
@@ -64,6 +68,6 @@ record LocalPod(Pod pod, List<InetAddress> addresses) {
     }
 
     String uid() {
-        return TrafficPolicy.nodeUidOf(pod);
+        return pod.getMetadata().getUid();
     }
 }

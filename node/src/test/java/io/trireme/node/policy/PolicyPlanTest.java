@@ -27,6 +27,7 @@ import java.net.InetAddress;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -169,6 +170,24 @@ final class PolicyPlanTest {
                         .toList();
 
         assertEquals(List.of(List.of(), List.of("accept")), chains);
+    }
+
+    @Test
+    void mirrorPodThatNamesAnotherPodsUidLeavesThatPodIsolated() {
+        Pod mirror = pod("mirror", "n", List.of());
+        mirror.getMetadata().setAnnotations(Map.of("kubernetes.io/config.mirror", "web"));
+        var isolated = LocalPod.of(web, List.of("10.0.0.2"));
+
+        assertTrue(LocalPod.merge(List.of(web, mirror), List.of()).contains(isolated));
+    }
+
+    @Test
+    void staticPodHasTheLabelsOfItsManifest() {
+        Pod mirror = pod("edited", "n", List.of("10.0.0.9"));
+        mirror.getMetadata().setAnnotations(Map.of("kubernetes.io/config.mirror", "web"));
+        var reported = List.of(LocalPod.of(web, List.of("10.0.0.2")));
+
+        assertEquals(reported, LocalPod.merge(List.of(mirror), reported));
     }
 
     @Test
