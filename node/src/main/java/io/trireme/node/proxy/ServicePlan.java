@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.ServiceSpec;
 import io.fabric8.kubernetes.api.model.ServiceStatus;
 import io.fabric8.kubernetes.api.model.SessionAffinityConfig;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.trireme.api.pod.SourceRanges;
 import io.trireme.client.ObjectKey;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
@@ -208,7 +209,7 @@ record ServicePlan(
 
         /** An invalid range, or one of the other family, admits nobody. */
         private Optional<List<IpPrefix>> sourceRanges(IpFamily family) {
-            List<String> texts = orEmpty(spec.getLoadBalancerSourceRanges());
+            List<String> texts = SourceRanges.of(service);
             var ranges = new ArrayList<IpPrefix>();
             for (String text : texts) {
                 IpPrefix.parse(text)

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.ForNode;
+import io.trireme.api.pod.SourceRanges;
 import io.trireme.node.proxy.ServicePlan.HealthCheck;
 
 import org.junit.jupiter.api.Test;
@@ -134,6 +135,25 @@ final class ServicePlanTest {
                         "invalid port 0/UDP"),
                 plan.problems());
         assertEquals(Optional.of(List.of()), plan.frontends().get(1).sourceRanges());
+    }
+
+    @Test
+    void annotationGivesTheSourceRangesUnlessTheSpecHasSome() {
+        balanced.getMetadata()
+                .setAnnotations(Map.of(SourceRanges.ANNOTATION, "10.1.0.0/16, 10.2.0.0/16"));
+        balanced.getSpec().setLoadBalancerSourceRanges(List.of());
+        assertEquals(List.of("[10.1.0.0/16, 10.2.0.0/16]"), sourceRanges(plan(balanced)));
+
+        balanced.getSpec().setLoadBalancerSourceRanges(List.of("10.3.0.0/16"));
+        assertEquals(List.of("[10.3.0.0/16]"), sourceRanges(plan(balanced)));
+    }
+
+    private static List<String> sourceRanges(ServicePlan plan) {
+        return plan.frontends().stream()
+                .flatMap(frontend -> frontend.sourceRanges().stream())
+                .map(List::toString)
+                .distinct()
+                .toList();
     }
 
     @Test
