@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Matcher;
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
 /** The master CLI of HAProxy 2.5 or later, which {@code haproxy -W -S SOCKET} serves. */
 record HaproxyMaster(Path socket) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final int RESPONSE_BYTES_MAX = 64 << 10;
 
@@ -30,7 +32,7 @@ record HaproxyMaster(Path socket) {
      * @return false if HAProxy has rejected it, and runs on with the previous one
      */
     boolean reload() throws IOException, InterruptedException {
-        long before = reloads().all();
+        long before = awaitMaster().all();
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         IOException last = null;
         try {
@@ -53,6 +55,23 @@ record HaproxyMaster(Path socket) {
         throw new IOException("HAProxy did not reload within " + TIMEOUT.toSeconds() + " s", last);
     }
 
+    /**
+     * After it has loaded a configuration, the master executes itself again and is briefly away.
+     */
+    private Reloads awaitMaster() throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + RESTART_TIMEOUT.toNanos();
+        while (true) {
+            try {
+                return reloads();
+            } catch (IOException e) {
+                if (!Files.exists(socket) || System.nanoTime() - deadline >= 0) {
+                    throw e;
+                }
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
     private Reloads reloads() throws IOException, InterruptedException {
         Matcher line = MASTER.matcher(call("show proc"));
         if (!line.find()) {
@@ -71,13 +90,13 @@ record HaproxyMaster(Path socket) {
                     .register(selector, SelectionKey.OP_READ);
             while (response.hasRemaining() && channel.read(response) >= 0) {
                 if (selector.select(_ -> {}, TIMEOUT.toMillis()) == 0) {
-                    if (Thread.interrupted()) {
-                        throw new InterruptedException();
-                    }
                     throw new IOException("no response");
                 }
             }
         } catch (IOException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
             throw new IOException("HAProxy's master socket " + socket + ": " + e.getMessage(), e);
         }
         return US_ASCII.decode(response.flip()).toString();

@@ -7,21 +7,25 @@ import io.fabric8.kubernetes.api.model.ServiceSpec;
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.IpRange;
 import io.trireme.api.names.Names;
+import io.trireme.api.pod.SourceRanges;
 import io.trireme.controllers.service.Services;
 
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The HAProxy configuration of one Service. It holds only numbers, parsed addresses and DNS labels,
  * so no text of a user can become syntax.
  */
 final class HaproxyPlan {
+    private static final String HEADER =
+            "# Written by `trireme haproxy`. Changes are overwritten.\n";
+
     /** A section of its own, so that the defaults of the main file do not apply. */
     private static final String DEFAULTS =
             """
-            # Written by `trireme haproxy`. Changes are overwritten.
             defaults
               mode tcp
               timeout connect 2s
@@ -44,8 +48,8 @@ final class HaproxyPlan {
                 return Optional.of("port " + port.getPort() + " has no node port");
             }
         }
-        return sourceRanges(service.getSpec()).stream()
-                .filter(text -> IpRange.find(text.strip()).isEmpty())
+        return SourceRanges.of(service).stream()
+                .filter(text -> IpRange.find(text).isEmpty())
                 .findFirst()
                 .map(text -> "source range \"" + text + "\" is not a CIDR");
     }
@@ -74,22 +78,19 @@ final class HaproxyPlan {
                                                 .limit(1))
                         .distinct()
                         .toList();
-        var text = new StringBuilder(DEFAULTS);
+        var text = new StringBuilder(HEADER + DEFAULTS);
         for (ServicePort port : spec.getPorts()) {
             text.append("\nlisten " + name(service) + "." + port.getPort() + "\n");
             for (String address : addresses) {
-                text.append(
-                        "  bind "
-                                + endpoint(IpAddress.find(address).orElseThrow(), port.getPort())
-                                + "\n");
+                text.append(bind(address) + port.getPort() + "\n");
             }
-            text.append(options(spec));
+            text.append(options(service));
             for (IpAddress node : backends) {
                 text.append(
                         "  server %s %s check%s\n"
                                 .formatted(
                                         node.canonical(),
-                                        endpoint(node, port.getNodePort()),
+                                        host(node) + port.getNodePort(),
                                         hasHealthCheck(spec)
                                                 ? " port " + spec.getHealthCheckNodePort()
                                                 : ""));
@@ -98,15 +99,14 @@ final class HaproxyPlan {
         return text.toString();
     }
 
-    private static String options(ServiceSpec spec) {
+    private static String options(Service service) {
+        ServiceSpec spec = service.getSpec();
+        List<String> ranges = SourceRanges.of(service);
         var text = new StringBuilder();
-        for (String range : sourceRanges(spec)) {
-            text.append(
-                    "  acl allowed src "
-                            + IpRange.find(range.strip()).orElseThrow().masked()
-                            + "\n");
+        for (String range : ranges) {
+            text.append("  acl allowed src " + IpRange.find(range).orElseThrow().masked() + "\n");
         }
-        if (!sourceRanges(spec).isEmpty()) {
+        if (!ranges.isEmpty()) {
             text.append("  tcp-request connection reject unless allowed\n");
         }
         if (hasHealthCheck(spec)) {
@@ -123,12 +123,23 @@ final class HaproxyPlan {
                 && Objects.requireNonNullElse(spec.getHealthCheckNodePort(), 0) > 0;
     }
 
-    private static List<String> sourceRanges(ServiceSpec spec) {
-        return Objects.requireNonNullElse(spec.getLoadBalancerSourceRanges(), List.of());
+    /** Whether a text that this class has written listens at an address and port. */
+    static boolean listensAt(String text, String address, int port) {
+        return text.contains(bind(address) + port + "\n");
+    }
+
+    /** Whether a text comes from this class, and listens at any port of an address. */
+    static boolean listensAt(String text, String address) {
+        String line = Pattern.quote(bind(address)) + "\\d+\n";
+        return text.startsWith(HEADER) && Pattern.compile(line).matcher(text).find();
+    }
+
+    private static String bind(String address) {
+        return "  bind " + host(IpAddress.find(address).orElseThrow());
     }
 
     /** HAProxy takes the last colon for the start of the port. */
-    private static String endpoint(IpAddress address, int port) {
-        return (address.isV4() ? "ipv4@" : "ipv6@") + address.canonical() + ":" + port;
+    private static String host(IpAddress address) {
+        return (address.isV4() ? "ipv4@" : "ipv6@") + address.canonical() + ":";
     }
 }

@@ -2,9 +2,11 @@ package io.trireme.controllers.loadbalancer;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServicePort;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -81,14 +83,50 @@ public final class HaproxyProvider implements LoadBalancerProvider {
                 HaproxyPlan.findObjection(service)
                         .<Outcome>map(Outcome.Refused::new)
                         .orElseGet(() -> PoolPlan.of(pool, service, services));
-        if (outcome instanceof Outcome.Balanced(List<String> addresses)
-                && !load(service, Optional.of(HaproxyPlan.text(service, addresses, nodes)))) {
-            return new Outcome.Refused(
-                    "HAProxy rejected the configuration, most likely because it cannot listen at "
-                            + String.join(" and ", addresses)
-                            + "; its log has the cause");
+        if (!(outcome instanceof Outcome.Balanced(List<String> addresses))) {
+            return outcome;
         }
-        return outcome;
+        Optional<String> failure = findBindFailure(service, addresses);
+        if (failure.isPresent()) {
+            return new Outcome.Refused(failure.get());
+        }
+        deleteEarlierHolders(service, addresses);
+        return load(service, Optional.of(HaproxyPlan.text(service, addresses, nodes)))
+                ? outcome
+                : new Outcome.Refused("HAProxy rejected the configuration; its log has the cause");
+    }
+
+    private Optional<String> findBindFailure(Service service, List<String> addresses) {
+        String loaded = find(service).orElse("");
+        for (String address : addresses) {
+            for (ServicePort port : service.getSpec().getPorts()) {
+                if (!HaproxyPlan.listensAt(loaded, address, port.getPort())) {
+                    Optional<String> failure = BindCheck.findFailure(address, port.getPort());
+                    if (failure.isPresent()) {
+                        return failure;
+                    }
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Another file has the address if its Service's status was never written, or its finalizer was
+     * removed by force. HAProxy would split the connections between both Services.
+     */
+    private void deleteEarlierHolders(Service service, List<String> addresses) {
+        try (var files = Files.newDirectoryStream(directory, "*" + CONFIG)) {
+            for (Path other : files) {
+                String text = find(other).orElse("");
+                if (!other.equals(file(service, CONFIG))
+                        && addresses.stream().anyMatch(one -> HaproxyPlan.listensAt(text, one))) {
+                    Files.deleteIfExists(other);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
     }
 
     @Override
@@ -132,8 +170,13 @@ public final class HaproxyProvider implements LoadBalancerProvider {
     }
 
     private Optional<String> find(Service service) {
+        return find(file(service, CONFIG));
+    }
+
+    private static Optional<String> find(Path file) {
         try {
-            return Optional.of(Files.readString(file(service, CONFIG)));
+            // An operator's own file may have any encoding.
+            return Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1));
         } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException e) {

@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Gives Services of type LoadBalancer what a provider has for them. One worker, and {@link
- * SharedStock}, see to it that no two get the same.
+ * The loop that creates and deletes a provider's load balancers. A single worker and {@link
+ * SharedStock} ensure that no two Services get the same address.
  */
 public final class LoadBalancerLoop {
     public static final String NAME = "service-lb-controller";
@@ -40,7 +40,7 @@ public final class LoadBalancerLoop {
     private static final String FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
     private static final String TYPE = "LoadBalancer";
 
-    /** How long a Service that got nothing waits, unless another gives something back. */
+    /** The time until a rejected Service is retried, unless another releases an address. */
     private static final Duration REFUSED_WAIT = Duration.ofMinutes(1);
 
     /**
@@ -77,7 +77,7 @@ public final class LoadBalancerLoop {
         this.stock = new SharedStock<>(services, scope.services());
     }
 
-    /** The controller with the embedded provider, watching from now on. */
+    /** The controller with the built-in provider. Its event handlers are registered at once. */
     public static ControlLoop of(ClusterCaches caches, AddressPool pool, MetricRegistry metrics) {
         return of(
                 new Scope(caches.services(), caches.nodes(), Optional.empty()),
@@ -151,7 +151,7 @@ public final class LoadBalancerLoop {
         if (!stock.isKnown()) {
             return Optional.of(OwnerWrites.CACHE_WAIT);
         }
-        // The cache may have gone on since the first look.
+        // The cache may have changed since the first lookup.
         Optional<Service> service = findConcerned(key);
         if (service.isEmpty()) {
             return Optional.empty();
@@ -167,7 +167,7 @@ public final class LoadBalancerLoop {
                 : ensure(service.get(), all);
     }
 
-    /** A Service that is to have a load balancer, or that may have one it is to lose. */
+    /** The Service, if it needs a load balancer or may still have one. */
     private Optional<Service> findConcerned(ObjectKey key) {
         return scope.services().find(key).filter(one -> scope.isWanted(one) || hasFinalizer(one));
     }
@@ -175,7 +175,7 @@ public final class LoadBalancerLoop {
     private Optional<Duration> ensure(Service service, List<Service> all)
             throws InterruptedException {
         term.events().normal(service, "EnsuringLoadBalancer", "Ensuring load balancer");
-        // Before there is anything to clean up, or a crash could leave it behind.
+        // The finalizer comes first, so that a crash cannot leak a load balancer.
         Service guarded =
                 hasFinalizer(service) ? service : stock.write(() -> patchFinalizer(service, true));
         if (scope.nodes().list().stream().noneMatch(NodeStates::ready)) {
@@ -185,30 +185,40 @@ public final class LoadBalancerLoop {
                             "UnAvailableLoadBalancer",
                             "There are no available nodes for LoadBalancer");
         }
-        return switch (provider.ensure(guarded, all)) {
+        Outcome outcome;
+        try {
+            outcome = provider.ensure(guarded, all);
+        } catch (RuntimeException e) {
+            reportFailure(service, e.getMessage());
+            throw e;
+        }
+        return switch (outcome) {
             case Outcome.Balanced(List<String> addresses) -> {
                 stock.write(() -> services.updateStatus(reachedAt(guarded, addresses)));
                 term.events().normal(service, "EnsuredLoadBalancer", "Ensured load balancer");
                 yield Optional.empty();
             }
             case Outcome.Refused(String why) -> {
-                term.events()
-                        .warning(
-                                service,
-                                "SyncLoadBalancerFailed",
-                                "Error syncing load balancer: failed to ensure load balancer: "
-                                        + why);
+                reportFailure(service, why);
                 yield Optional.of(REFUSED_WAIT);
             }
         };
     }
 
+    private void reportFailure(Service service, String reason) {
+        term.events()
+                .warning(
+                        service,
+                        "SyncLoadBalancerFailed",
+                        "Error syncing load balancer: failed to ensure load balancer: " + reason);
+    }
+
     private void remove(Service service) throws InterruptedException {
         term.events().normal(service, "DeletingLoadBalancer", "Deleting load balancer");
         provider.remove(service);
-        boolean goes = service.getMetadata().getDeletionTimestamp() != null;
+        boolean deleted = service.getMetadata().getDeletionTimestamp() != null;
         Service cleared =
-                goes || PoolPlan.addresses(service).isEmpty()
+                deleted || PoolPlan.addresses(service).isEmpty()
                         ? service
                         : stock.write(() -> services.updateStatus(reachedAt(service, List.of())));
         stock.write(() -> patchFinalizer(cleared, false));

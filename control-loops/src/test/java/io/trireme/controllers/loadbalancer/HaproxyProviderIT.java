@@ -9,9 +9,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.trireme.api.pod.SourceRanges;
 import io.trireme.client.ApiClient;
 import io.trireme.client.DeleteOptions;
 import io.trireme.client.testing.FakeApiServer;
@@ -175,11 +177,76 @@ final class HaproxyProviderIT {
         try (var _ = new ServerSocket(port, 1, InetAddress.ofLiteral(ADDRESS))) {
             assertTrue(refusal(provider, busy).contains("cannot listen at " + ADDRESS));
         }
+        assertFalse(
+                Files.readString(root.resolve("log")).contains("Reloading"),
+                "a reload that cannot bind pauses all listeners");
 
         try (var files = Files.list(directory)) {
             assertEquals(List.of(), files.toList());
         }
         assertEquals(new Outcome.Balanced(List.of(ADDRESS)), provider.ensure(busy, List.of()));
+    }
+
+    @Test
+    void fileThatHaproxyRejectsIsTakenBack() throws Exception {
+        Files.writeString(directory.resolve("own.cfg"), "not accepted\n");
+
+        assertTrue(refusal(provider(), service("web", 30_000)).contains("HAProxy rejected"));
+
+        assertFalse(Files.exists(directory.resolve("shop.web.cfg")));
+    }
+
+    @Test
+    void addressOfAVanishedServiceLeadsOnlyToItsNextHolder() throws Exception {
+        HaproxyProvider provider = provider();
+        var balanced = new Outcome.Balanced(List.of(ADDRESS));
+        assertEquals(balanced, provider.ensure(service("vanished", 30_000), List.of()));
+
+        assertEquals(balanced, provider.ensure(service("next", 30_001), List.of()));
+
+        try (var files = Files.list(directory)) {
+            assertEquals(List.of(directory.resolve("shop.next.cfg")), files.toList());
+        }
+    }
+
+    @Test
+    void longerIpv6AddressIsNotTakenForAnAddressAndAPort() {
+        String text = HaproxyPlan.text(service("web", 30_000), List.of("fd00::1:5"), List.of());
+
+        assertTrue(HaproxyPlan.listensAt(text, "fd00::1:5"));
+        assertFalse(HaproxyPlan.listensAt(text, "fd00::1"));
+    }
+
+    @Test
+    void sourceRangesOfTheAnnotationApply() {
+        Service web = service("web", 30_000);
+        web.getMetadata().setAnnotations(Map.of(SourceRanges.ANNOTATION, "127.29.2.0/24"));
+
+        String text = HaproxyPlan.text(web, List.of(ADDRESS), List.of());
+
+        assertTrue(
+                text.contains("acl allowed src 127.29.2.0/24\n  tcp-request connection reject"),
+                text);
+    }
+
+    @Test
+    void missingMasterSocketIsReportedInAnEvent() throws Exception {
+        api.add(service("web", 30_000));
+        Path missing = root.resolve("missing");
+        var provider = HaproxyProvider.open(POOL, directory, missing);
+
+        try (var _ = LoadBalancerController.open(new ApiClient(api), CLASS, provider)) {
+            eventually()
+                    .until(
+                            () ->
+                                    api.stored(Event.class).stream()
+                                            .anyMatch(
+                                                    event ->
+                                                            event.getMessage()
+                                                                    .contains(
+                                                                            "master socket "
+                                                                                    + missing)));
+        }
     }
 
     @Test
