@@ -86,7 +86,7 @@ public final class Announcer implements AutoCloseable {
         stop(Stop.RELEASING);
     }
 
-    /** Stops without a word, as a killed process does. */
+    /** Stops without releasing anything, as a killed process does. */
     public void abandon() {
         stop(Stop.SILENTLY);
     }

@@ -72,6 +72,11 @@ public final class Transaction {
         return transaction.script.toString();
     }
 
+    /** Deletes the table if it exists. */
+    public static String deleteTable(String table) {
+        return "add table %1$s\ndelete table %1$s\n".formatted(table);
+    }
+
     private void declare(Collection<NftObject> objects) {
         for (NamedSet set : only(NamedSet.class, objects)) {
             command(

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.trireme.node.linux.IpFamily;
+import io.trireme.node.linux.Transaction;
 
 import java.net.InetAddress;
 import java.util.List;
@@ -27,7 +28,7 @@ final class ClosedPorts {
 
     /** A script that replaces the table, or deletes it if there is no address. */
     static String script(Map<InetAddress, Service> held) {
-        String delete = "add table %1$s\ndelete table %1$s\n".formatted(TABLE);
+        String delete = Transaction.deleteTable(TABLE);
         if (held.isEmpty()) {
             return delete;
         }

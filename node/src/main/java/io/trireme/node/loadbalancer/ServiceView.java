@@ -81,24 +81,11 @@ final class ServiceView {
 
     private static <T extends HasMetadata> EventHandler<T> signalIf(
             Predicate<T> matters, Wakeup changed) {
-        return new EventHandler<>() {
-            @Override
-            public void added(T object) {
-                if (matters.test(object)) {
-                    changed.signal();
-                }
-            }
-
-            @Override
-            public void updated(T before, T after) {
-                added(before);
-                added(after);
-            }
-
-            @Override
-            public void deleted(T object) {
-                added(object);
-            }
-        };
+        return EventHandler.onChange(
+                object -> {
+                    if (matters.test(object)) {
+                        changed.signal();
+                    }
+                });
     }
 }

@@ -1,6 +1,5 @@
 package io.trireme.node.policy;
 
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The policies, their published peers and this node's pods, as the API shows them. */
@@ -55,10 +53,11 @@ final class PolicyCaches {
                                 .map(InetAddress::getHostAddress)
                                 .distinct()
                                 .toList());
-        slices.addHandler(onChange(slice -> findGroup(slice).ifPresent(_ -> changed.run())));
-        pods.addHandler(onChange(_ -> changed.run()));
+        slices.addHandler(
+                EventHandler.onChange(slice -> findGroup(slice).ifPresent(_ -> changed.run())));
+        pods.addHandler(EventHandler.onChange(_ -> changed.run()));
         policies.addHandler(
-                onChange(
+                EventHandler.onChange(
                         policy -> {
                             parsed.remove(ObjectKey.of(policy));
                             changed.run();
@@ -117,25 +116,5 @@ final class PolicyCaches {
     private static Stream<InetAddress> addresses(Endpoint endpoint) {
         return endpoint.getAddresses().stream()
                 .flatMap(text -> IpPrefix.parseAddress(text).stream());
-    }
-
-    private static <T extends HasMetadata> EventHandler<T> onChange(Consumer<T> action) {
-        return new EventHandler<>() {
-            @Override
-            public void added(T object) {
-                action.accept(object);
-            }
-
-            @Override
-            public void updated(T before, T after) {
-                action.accept(before);
-                action.accept(after);
-            }
-
-            @Override
-            public void deleted(T object) {
-                action.accept(object);
-            }
-        };
     }
 }

@@ -39,7 +39,7 @@ final class PolicyTable {
             return;
         }
         if (plan.isEmpty()) {
-            nftables.apply("add table %1$s\ndelete table %1$s\n".formatted(TABLE));
+            nftables.apply(Transaction.deleteTable(TABLE));
         } else if (known && !applied.isEmpty()) {
             nftables.apply(
                     Transaction.incremental(TABLE, missing(plan, applied), missing(applied, plan)));
