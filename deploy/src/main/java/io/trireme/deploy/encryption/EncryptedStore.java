@@ -16,6 +16,7 @@ import io.trireme.store.TransactionOutcome.OperationResult;
 import io.trireme.store.Watch;
 import io.trireme.store.memory.ForwardingStore;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -114,8 +115,16 @@ final class EncryptedStore extends ForwardingStore {
     private static Transaction encrypt(Transaction transaction, Codec codec) {
         return new Transaction(
                 transaction.compares(),
-                transaction.then().stream().map(one -> encrypt(one, codec)).toList(),
-                transaction.otherwise().stream().map(one -> encrypt(one, codec)).toList());
+                encrypt(transaction.then(), codec),
+                encrypt(transaction.otherwise(), codec));
+    }
+
+    private static List<Operation> encrypt(List<Operation> operations, Codec codec) {
+        var encrypted = new ArrayList<Operation>(operations.size());
+        for (Operation operation : operations) {
+            encrypted.add(encrypt(operation, codec));
+        }
+        return encrypted;
     }
 
     private static Operation encrypt(Operation operation, Codec codec) {

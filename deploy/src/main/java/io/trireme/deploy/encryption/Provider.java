@@ -42,12 +42,18 @@ final class Provider {
     private final SecretKeySpec key;
     private final Bytes prefix;
     private final String id;
+    private final CipherPool ciphers;
 
     Provider(Algorithm algorithm, String name, byte[] secret) {
         this.algorithm = algorithm;
         this.key = new SecretKeySpec(secret, "AES");
         this.prefix = Bytes.utf8("k8s:enc:" + algorithm + ":v1:" + name + ":");
         this.id = algorithm + ":" + name + ":" + EncryptionKey.idOf(secret);
+        this.ciphers =
+                new CipherPool(
+                        algorithm == Algorithm.aescbc
+                                ? "AES/CBC/PKCS5Padding"
+                                : "AES/GCM/NoPadding");
     }
 
     static boolean isEncrypted(Bytes value) {
@@ -72,7 +78,7 @@ final class Provider {
             byte[] sealed =
                     algorithm == Algorithm.secretbox
                             ? Secretbox.seal(key.getEncoded(), nonce, plain.array())
-                            : aes(Cipher.ENCRYPT_MODE, nonce, storageKey).doFinal(plain.array());
+                            : aes(Cipher.ENCRYPT_MODE, nonce, storageKey, plain.array(), 0);
             return Bytes.wrap(
                     ByteBuffer.allocate(prefix.sizeBytes() + nonce.length + sealed.length)
                             .put(prefix.array())
@@ -95,9 +101,7 @@ final class Provider {
             return Secretbox.open(key.getEncoded(), nonce, stored.array(), start).map(Bytes::wrap);
         }
         try {
-            byte[] plain =
-                    aes(Cipher.DECRYPT_MODE, nonce, storageKey)
-                            .doFinal(stored.array(), start, stored.sizeBytes() - start);
+            byte[] plain = aes(Cipher.DECRYPT_MODE, nonce, storageKey, stored.array(), start);
             return Optional.of(Bytes.wrap(plain));
         } catch (BadPaddingException | IllegalBlockSizeException _) {
             return Optional.empty();
@@ -111,15 +115,17 @@ final class Provider {
         return algorithm != Algorithm.aescbc;
     }
 
-    private Cipher aes(int mode, byte[] nonce, Bytes storageKey) throws GeneralSecurityException {
+    private byte[] aes(int mode, byte[] nonce, Bytes storageKey, byte[] input, int start)
+            throws GeneralSecurityException {
+        Cipher cipher = ciphers.take();
         if (algorithm == Algorithm.aescbc) {
-            var cipher = Cipher.getInstance("AES/CBC/PKCS5Padding");
             cipher.init(mode, key, new IvParameterSpec(nonce));
-            return cipher;
+        } else {
+            cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
+            cipher.updateAAD(storageKey.array());
         }
-        var cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
-        cipher.updateAAD(storageKey.array());
-        return cipher;
+        byte[] output = cipher.doFinal(input, start, input.length - start);
+        ciphers.release(cipher);
+        return output;
     }
 }
