@@ -70,12 +70,8 @@ public record Transaction(List<Compare> compares, List<Operation> then, List<Ope
 
     /** Refuses operations of which two would write the same key. */
     private static void requireApart(List<Operation> operations) {
-        // One alone, as most transactions have it, needs no sets of keys.
-        boolean alone =
-                operations.isEmpty()
-                        || (operations.size() == 1
-                                && !(operations.getFirst() instanceof Operation.Nested));
-        if (!alone) {
+        // One operation cannot conflict with itself, and a nested transaction has been checked.
+        if (operations.size() > 1) {
             Writes.of(operations);
         }
     }

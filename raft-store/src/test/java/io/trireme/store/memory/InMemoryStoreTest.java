@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.store.Bytes;
 import io.trireme.store.Compare;
+import io.trireme.store.DuplicateKeyException;
 import io.trireme.store.KeyRange;
 import io.trireme.store.Operation;
 import io.trireme.store.RangeOutcome;
@@ -86,6 +87,16 @@ class InMemoryStoreTest {
                 () ->
                         new Transaction(
                                 List.of(), List.of(put, new Operation.Delete(ALL)), List.of()));
+    }
+
+    @Test
+    void nestedTransactionMayNotWriteAKeyOfItsSiblings() {
+        var nested = new Operation.Nested(Transaction.put(A, B));
+        assertThrows(
+                DuplicateKeyException.class,
+                () ->
+                        new Transaction(
+                                List.of(), List.of(nested, new Operation.Put(A, B)), List.of()));
     }
 
     @Test
