@@ -20,6 +20,7 @@ import io.trireme.serving.ClientCertificates;
 import io.trireme.serving.http.RequestHandler;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -224,7 +225,14 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         return request.headers()
                 .first(AUDIT_ID)
                 .filter(id -> !id.isEmpty() && id.length() <= AUDIT_ID_LENGTH_MAX)
-                .orElseGet(() -> new UUID(random.nextLong(), random.nextLong()).toString());
+                .orElseGet(this::randomId);
+    }
+
+    /** One call, because a SecureRandom takes its locks twice for each long. */
+    private String randomId() {
+        var bytes = ByteBuffer.allocate(2 * Long.BYTES);
+        random.nextBytes(bytes.array());
+        return new UUID(bytes.getLong(), bytes.getLong()).toString();
     }
 
     /** A watch's reply begins within the deadline; what is passed on has none. */
