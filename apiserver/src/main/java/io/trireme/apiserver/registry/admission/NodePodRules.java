@@ -11,26 +11,11 @@ import io.trireme.apiserver.authorization.References;
 
 import tools.jackson.databind.JsonNode;
 
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The part of {@link NodeRestriction} about pods. Each check returns the violation, if any. */
 record NodePodRules(LiveReader live) {
     private static final GroupResource NODES = new GroupResource("", "nodes");
-
-    /** The sources of volumes and projections that need an API object, as messages name them. */
-    private static final Map<String, String> API_SOURCES =
-            Map.of(
-                    "csi", "csidrivers (via CSI volumes)",
-                    "glusterfs", "endpoints (via glusterFS volumes)",
-                    "persistentVolumeClaim", "persistentvolumeclaims",
-                    "ephemeral", "persistentvolumeclaims (via ephemeral volumes)",
-                    "azureFile", "secrets (via azureFile volumes)",
-                    "serviceAccountToken", "serviceaccounts (via projected volumes)",
-                    "clusterTrustBundle", "clustertrustbundles",
-                    "podCertificate", "podcertificates");
 
     Optional<String> check(String node, AdmissionRequest request) {
         String who = "node \"" + node + "\" ";
@@ -83,14 +68,7 @@ record NodePodRules(LiveReader live) {
             return Optional.of(who + "can only create pods with spec.nodeName set to itself");
         }
         return owner(node, who, pod.path("metadata").path("ownerReferences"))
-                .or(
-                        () ->
-                                apiReference(pod)
-                                        .map(
-                                                what ->
-                                                        who
-                                                                + "can not create pods that reference "
-                                                                + what));
+                .or(() -> MirrorPodReferences.findViolation(who, pod));
     }
 
     private Optional<String> owner(String node, String who, JsonNode owners) {
@@ -116,32 +94,6 @@ record NodePodRules(LiveReader live) {
         return violation(
                 !claimed.equals(actual),
                 "node %s UID mismatch: expected %s got %s".formatted(node, claimed, actual));
-    }
-
-    /** The first kind of API object that a pod refers to. */
-    private static Optional<String> apiReference(JsonNode pod) {
-        var references = References.ofPod(pod);
-        for (var resource :
-                List.of(References.ACCOUNTS, References.SECRETS, References.CONFIG_MAPS)) {
-            if (references.stream().anyMatch(one -> one.resource().equals(resource))) {
-                return Optional.of(resource.resource());
-            }
-        }
-        if (!pod.path("spec").path("resourceClaims").isEmpty()) {
-            return Optional.of("resourceclaims");
-        }
-        return pod.path("spec")
-                .path("volumes")
-                .valueStream()
-                .flatMap(
-                        volume ->
-                                Stream.concat(
-                                        Stream.of(volume),
-                                        volume.path("projected").path("sources").valueStream()))
-                .flatMap(source -> source.propertyNames().stream().filter(source::hasNonNull))
-                .filter(API_SOURCES::containsKey)
-                .map(API_SOURCES::get)
-                .findFirst();
     }
 
     private static Optional<String> status(String node, String who, AdmissionRequest request) {

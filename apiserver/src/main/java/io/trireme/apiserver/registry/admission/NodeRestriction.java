@@ -1,5 +1,6 @@
 package io.trireme.apiserver.registry.admission;
 
+import static io.trireme.apiserver.registry.admission.AdmissionRequest.Operation.CONNECT;
 import static io.trireme.apiserver.registry.admission.AdmissionRequest.Operation.CREATE;
 import static io.trireme.apiserver.registry.admission.AdmissionRequest.Operation.DELETE;
 import static io.trireme.apiserver.registry.admission.AdmissionRequest.Operation.UPDATE;
@@ -24,8 +25,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Kubernetes' NodeRestriction: a node may write only its own Node, Lease and CSINode, and what
- * belongs to its own pods. It applies whichever authorizer allowed the request.
+ * Kubernetes' NodeRestriction: a node may write only its own Node, Lease and CSINode, and the
+ * objects of its own pods. It applies whichever authorizer allowed the request.
  */
 public final class NodeRestriction implements Admission {
     private static final Set<String> KUBELET_SIGNERS =
@@ -45,6 +46,10 @@ public final class NodeRestriction implements Admission {
 
     @Override
     public void admit(AdmissionRequest request) {
+        // Only the authorizers decide on exec, attach, port forwarding and proxying.
+        if (request.operation() == CONNECT) {
+            return;
+        }
         var violation = NodeIdentity.findName(request.user()).flatMap(node -> check(node, request));
         if (violation.isPresent()) {
             throw new ApiStatusException(

@@ -12,11 +12,13 @@ import io.trireme.apiserver.rbac.Attributes;
 import io.trireme.apiserver.rbac.Authorizer;
 
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The part of {@link NodeRestriction} about tokens: a node gets only tokens that are bound to one
@@ -27,7 +29,7 @@ record NodeTokenRules(ObjectReader cached, LiveReader live, Authorizer authorize
     private static final GroupResource DRIVERS = new GroupResource("storage.k8s.io", "csidrivers");
     private static final String AUDIENCE_VERB = "request-serviceaccounts-token-audience";
 
-    /** The CSI drivers to which kubelets hand in-tree volumes. */
+    /** The CSI drivers that in-tree volumes are migrated to. */
     private static final Map<String, String> MIGRATED =
             Map.of(
                     "awsElasticBlockStore", "ebs.csi.aws.com",
@@ -81,11 +83,17 @@ record NodeTokenRules(ObjectReader cached, LiveReader live, Authorizer authorize
             return Optional.of("node may only request 0 or 1 audiences");
         }
         String audience = asked.isEmpty() ? "" : asked.getFirst();
-        if (pod.path("spec")
-                .path("volumes")
-                .valueStream()
-                .anyMatch(volume -> needs(pod, volume, audience))) {
-            return Optional.empty();
+        var missing = new LinkedHashSet<String>();
+        for (var volume : pod.path("spec").path("volumes")) {
+            if (needs(pod, volume, audience, missing)) {
+                return Optional.empty();
+            }
+        }
+        if (!missing.isEmpty()) {
+            return Optional.of(
+                    "error validating audience \"%s\": %s"
+                            .formatted(
+                                    audience, missing.size() == 1 ? missing.getFirst() : missing));
         }
         var user = request.user();
         var decision =
@@ -110,28 +118,37 @@ record NodeTokenRules(ObjectReader cached, LiveReader live, Authorizer authorize
                 "audience \"" + audience + "\" not found in pod spec volume, " + why);
     }
 
-    private boolean needs(JsonNode pod, JsonNode volume, String audience) {
+    /** Adds a message to {@code missing} if the volume's claim, volume or driver does not exist. */
+    private boolean needs(JsonNode pod, JsonNode volume, String audience, Set<String> missing) {
         for (var source : volume.path("projected").path("sources")) {
             if (source.hasNonNull("serviceAccountToken")
                     && Fields.text(source, "serviceAccountToken", "audience").equals(audience)) {
                 return true;
             }
         }
-        return read(DRIVERS, "", driver(source(pod, volume)))
-                .path("spec")
-                .path("tokenRequests")
-                .valueStream()
+        return findSource(pod, volume, missing)
+                .map(NodeTokenRules::driver)
+                .filter(driver -> !driver.isEmpty())
+                .flatMap(driver -> find(DRIVERS, "", driver, missing))
+                .stream()
+                .flatMap(driver -> driver.path("spec").path("tokenRequests").valueStream())
                 .anyMatch(wanted -> Fields.text(wanted, "audience").equals(audience));
     }
 
     /** The volume itself, or the spec of the PersistentVolume behind its claim. */
-    private JsonNode source(JsonNode pod, JsonNode volume) {
+    private Optional<JsonNode> findSource(JsonNode pod, JsonNode volume, Set<String> missing) {
         String claimName = References.claimName(pod, volume);
         if (claimName.isEmpty()) {
-            return volume;
+            return Optional.of(volume);
         }
-        var claim = read(References.CLAIMS, Fields.text(pod, "metadata", "namespace"), claimName);
-        return read(References.VOLUMES, "", Fields.text(claim, "spec", "volumeName")).path("spec");
+        return find(
+                        References.CLAIMS,
+                        Fields.text(pod, "metadata", "namespace"),
+                        claimName,
+                        missing)
+                .map(claim -> Fields.text(claim, "spec", "volumeName"))
+                .flatMap(name -> find(References.VOLUMES, "", name, missing))
+                .map(bound -> bound.path("spec"));
     }
 
     private static String driver(JsonNode source) {
@@ -142,14 +159,19 @@ record NodeTokenRules(ObjectReader cached, LiveReader live, Authorizer authorize
                 .orElseGet(() -> Fields.text(source, "csi", "driver"));
     }
 
-    /** A missing object, or one without a name, has no fields. */
-    private JsonNode read(GroupResource resource, String namespace, String name) {
-        if (name.isEmpty()) {
-            return MissingNode.getInstance();
+    private Optional<ObjectNode> find(
+            GroupResource resource, String namespace, String name, Set<String> missing) {
+        Optional<ObjectNode> found =
+                name.isEmpty()
+                        ? Optional.empty()
+                        : cached.find(resource, namespace, name)
+                                .or(() -> live.read(resource, namespace, name));
+        if (found.isEmpty()) {
+            // Kubernetes' listers name the resource in the singular.
+            var singular =
+                    new GroupResource(resource.group(), resource.resource().replaceFirst("s$", ""));
+            missing.add(ApiStatus.notFound(singular, name).message());
         }
-        return cached.find(resource, namespace, name)
-                .or(() -> live.read(resource, namespace, name))
-                .map(JsonNode.class::cast)
-                .orElse(MissingNode.getInstance());
+        return found;
     }
 }
