@@ -26,14 +26,19 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
- * YAML 1.1 to a JSON tree. One document a body: Kubernetes would drop all after the first without a
- * word. What aliases stand for is copied, up to {@link #ALIASED_NODES_MAX} values in a body.
+ * YAML 1.1 to a JSON tree. The values of aliases are copied, up to {@link #ALIASED_NODES_MAX} in a
+ * body.
  */
 public final class YamlTrees {
     /** Keeps a few lines of nested aliases from growing to gigabytes. */
     public static final int ALIASED_NODES_MAX = 100_000;
+
+    /** The end of the message for a file with several documents. */
+    public static final String SECOND_DOCUMENT =
+            "the file has a second document, but must have only one";
 
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final String MERGE = "<<";
@@ -65,19 +70,26 @@ public final class YamlTrees {
         // Kubernetes recognizes UTF-16 only by its byte order mark.
         boolean unmarked = body.length > 1 && (body[0] == 0 || body[1] == 0);
         String text = unmarked ? new String(body, StandardCharsets.UTF_8) : TextFiles.decode(body);
+        return read(text, YamlTrees::firstDocument);
+    }
+
+    /**
+     * As {@link #parse}, for a configuration file: it may be UTF-16 without a byte order mark, and
+     * a second document that is not empty is an error.
+     */
+    public static ParsedTree parseFile(byte[] file) {
+        return read(TextFiles.decode(file), YamlTrees::onlyDocument);
+    }
+
+    private static ParsedTree read(String text, Function<YamlTrees, JsonNode> document) {
         YamlTrees trees = new YamlTrees(YamlTabs.toSpaces(text));
         try {
-            return trees.document();
+            return new ParsedTree(document.apply(trees), trees.duplicates.list());
         } catch (MarkedYAMLException refused) {
             throw Json.malformed(YamlFaults.describe(refused));
         } catch (YAMLException refused) {
             throw malformed("control characters are not allowed");
         }
-    }
-
-    /** As {@link #parse}, and also UTF-16 without a byte order mark. */
-    public static ParsedTree parseFile(byte[] file) {
-        return parse(TextFiles.decode(file).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Duplicate keys as one refusal. */
@@ -89,16 +101,31 @@ public final class YamlTrees {
         return Json.malformed("yaml: " + what);
     }
 
-    private ParsedTree document() {
+    /** As in Kubernetes, the rest of a request's body is not read. */
+    private JsonNode firstDocument() {
         parser.getEvent();
-        if (parser.checkEvent(Event.ID.StreamEnd)) {
-            return new ParsedTree(NODES.nullNode(), duplicates.list());
+        return parser.checkEvent(Event.ID.StreamEnd) ? NODES.nullNode() : nextDocument();
+    }
+
+    private JsonNode onlyDocument() {
+        JsonNode found = firstDocument();
+        while (!parser.checkEvent(Event.ID.StreamEnd)) {
+            int line = parser.peekEvent().getStartMark().getLine() + 1;
+            JsonNode next = nextDocument();
+            if (found.isNull()) {
+                found = next;
+            } else if (!next.isNull()) {
+                throw malformed("line " + line + ": " + SECOND_DOCUMENT);
+            }
         }
+        return found;
+    }
+
+    private JsonNode nextDocument() {
         parser.getEvent();
         JsonNode value = value(parser.getEvent(), 0);
         parser.getEvent();
-        // As in Kubernetes, what follows the first document is not read.
-        return new ParsedTree(value, duplicates.list());
+        return value;
     }
 
     private JsonNode value(Event event, int depth) {

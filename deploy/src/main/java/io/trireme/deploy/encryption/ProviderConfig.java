@@ -45,9 +45,12 @@ record ProviderConfig(List<Rule> rules, List<Provider> providers) {
             var parsed = YamlTrees.parseFile(Files.readAllBytes(file.get()));
             require(parsed.duplicateFields().isEmpty(), "a field is given twice");
             return parse(parsed.value());
-        } catch (ApiStatusException _) {
-            // The parser's message may quote a line with a key.
-            throw new ConfigException(source + " is not valid YAML");
+        } catch (ApiStatusException e) {
+            // The parser's other messages may quote a line with a key.
+            throw new ConfigException(
+                    e.status().message().endsWith(YamlTrees.SECOND_DOCUMENT)
+                            ? source + ": " + YamlTrees.SECOND_DOCUMENT
+                            : source + " is not valid YAML");
         } catch (ConfigException e) {
             throw new ConfigException(source + ": " + e.getMessage());
         }

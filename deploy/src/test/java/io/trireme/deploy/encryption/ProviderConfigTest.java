@@ -101,6 +101,18 @@ final class ProviderConfigTest {
                         .toList());
     }
 
+    @Test
+    void secondDocumentIsRejected() {
+        String two =
+                text("[secrets]", "[identity: {}]")
+                        + "---\n"
+                        + text("[configmaps]", "[identity: {}]");
+
+        String error = assertThrows(ConfigException.class, () -> read(two)).getMessage();
+
+        assertTrue(error.contains("the file has a second document"), error);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
