@@ -5,12 +5,12 @@ import io.trireme.apiserver.User;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.cert.CertPath;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.CertStore;
 import java.security.cert.CertificateException;
 import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXBuilderParameters;
+import java.security.cert.PKIXCertPathBuilderResult;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
@@ -34,8 +34,8 @@ import javax.security.auth.x500.X500Principal;
 
 /**
  * Users by client certificate: the common name is the user, each organization a group. A
- * certificate is accepted if a chain leads from it to a client CA, and every certificate below that
- * CA is valid now and may be used by clients.
+ * certificate is accepted if a chain leads from it to a client CA, and every certificate in it is
+ * valid now and may be used by clients. As in Go, and unlike in PKIX, that includes the CA's own.
  */
 public final class ClientCertificates {
     private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
@@ -51,7 +51,7 @@ public final class ClientCertificates {
     /** The search for a chain grows fast with the number of certificates to choose from. */
     private static final int INTERMEDIATES_MAX = 5;
 
-    private final Set<TrustAnchor> anchors = new LinkedHashSet<>();
+    private final List<X509Certificate> authorities;
 
     /** Chains whose signatures held; their dates are checked each time. Guarded by itself. */
     private final LinkedHashMap<Presented, Verified> verified =
@@ -62,9 +62,7 @@ public final class ClientCertificates {
     private record Verified(User user, List<X509Certificate> chain) {}
 
     public ClientCertificates(List<X509Certificate> authorities) {
-        for (var authority : authorities) {
-            anchors.add(new TrustAnchor(authority, null));
-        }
+        this.authorities = authorities.stream().filter(ClientCertificates::forClients).toList();
     }
 
     /** The user of a request's certificate; empty if it has none that is valid. */
@@ -114,15 +112,23 @@ public final class ClientCertificates {
 
     private Optional<Verified> verify(Presented presented, Instant now) {
         var leaf = presented.leaf;
+        var anchors = new LinkedHashSet<TrustAnchor>();
+        for (var authority : authorities) {
+            if (isCurrent(List.of(authority), now)) {
+                anchors.add(new TrustAnchor(authority, null));
+            }
+        }
         if (anchors.isEmpty() || !isCurrent(List.of(leaf), now) || !forClients(leaf)) {
             return Optional.empty();
         }
         try {
             var chain = new ArrayList<>(List.of(leaf));
-            buildPath(presented, now).getCertificates().stream()
+            var path = buildPath(presented, anchors, now);
+            path.getCertPath().getCertificates().stream()
                     .skip(1)
                     .map(X509Certificate.class::cast)
                     .forEach(chain::add);
+            chain.add(path.getTrustAnchor().getTrustedCert());
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(leaf.getEncoded());
             var extra =
                     new TreeMap<>(
@@ -137,7 +143,9 @@ public final class ClientCertificates {
         }
     }
 
-    private CertPath buildPath(Presented presented, Instant now) throws GeneralSecurityException {
+    private static PKIXCertPathBuilderResult buildPath(
+            Presented presented, Set<TrustAnchor> anchors, Instant now)
+            throws GeneralSecurityException {
         var issuers =
                 presented.intermediates.stream()
                         .filter(issuer -> issuer.getBasicConstraints() >= 0 && forClients(issuer))
@@ -149,7 +157,7 @@ public final class ClientCertificates {
                 CertStore.getInstance("Collection", new CollectionCertStoreParameters(issuers)));
         parameters.setRevocationEnabled(false);
         parameters.setDate(Date.from(now));
-        return CertPathBuilder.getInstance("PKIX").build(parameters).getCertPath();
+        return (PKIXCertPathBuilderResult) CertPathBuilder.getInstance("PKIX").build(parameters);
     }
 
     /** A certificate without the extension may be used for anything. */

@@ -72,6 +72,20 @@ final class ClientCertificatesTest {
     }
 
     @Test
+    void certificateIsValidOnlyWhileItsCaIs() {
+        var ca = pki.intermediate("CN=brief", Duration.ofHours(1));
+        var joe = ca.client("CN=joe").certificate();
+        var trusted = List.of(ca.certificate(), pki.certificate());
+        var now = Instant.now();
+        var later = now.plus(Duration.ofHours(2));
+        var caching = new ClientCertificates(trusted);
+
+        assertEquals("joe", caching.find(joe, now).orElseThrow().name());
+        assertEquals(Optional.empty(), caching.find(joe, later));
+        assertEquals(Optional.empty(), new ClientCertificates(trusted).find(joe, later));
+    }
+
+    @Test
     void presentedCaIsNotTrusted() {
         var foreign = new TestPki("CN=ca");
         var joe = foreign.client("CN=joe").certificate();
