@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.PathKeys;
 import io.trireme.deploy.config.VirtualIpSettings;
 import io.trireme.deploy.install.MachineAddress;
 import io.trireme.deploy.install.MachineSpec;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** The options with which {@code init} and {@code join} describe this machine. */
 final class MachineOptions {
@@ -59,7 +59,7 @@ final class MachineOptions {
     private boolean noAgent;
 
     MachineSpec spec(boolean server) throws IOException {
-        var keys = new TreeMap<>(settings);
+        var keys = PathKeys.withAbsolutePaths(settings);
         if (virtualIp != null) {
             keys.put(VirtualIpSettings.KEY, virtualIp);
         }

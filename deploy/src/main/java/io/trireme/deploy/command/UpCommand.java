@@ -8,6 +8,7 @@ import io.trireme.deploy.cluster.LocalSettings;
 import io.trireme.deploy.cluster.NodeRuntime;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.PathKeys;
 import io.trireme.deploy.localnodes.ContainerdCluster;
 import io.trireme.deploy.localnodes.Prerequisites;
 import io.trireme.deploy.status.StatusReader;
@@ -242,7 +243,7 @@ public final class UpCommand implements Callable<Integer> {
     private void changeSettings(LocalCluster cluster, PrintWriter out) throws IOException {
         cluster.resetKeys()
                 .forEach(key -> line(out, "settings", "reset " + key + ": `up` sets this key"));
-        if (LocalSettings.change(cluster, set, unset)) {
+        if (LocalSettings.change(cluster, PathKeys.withAbsolutePaths(set), unset)) {
             boolean running = false;
             for (var server : cluster.layout().servers()) {
                 running |= cluster.processes().find(server.name()).isPresent();
