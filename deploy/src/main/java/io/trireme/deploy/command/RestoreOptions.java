@@ -4,6 +4,7 @@ import io.trireme.deploy.backup.SealedSecrets;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.cluster.LocalSettings;
 import io.trireme.deploy.cluster.RestoredCluster;
+import io.trireme.deploy.config.BackupSettings;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
@@ -142,8 +143,15 @@ final class RestoreOptions {
                 out,
                 "identity",
                 source.secrets().isPresent()
-                        ? "a new cluster id and ports; the old CAs, keys and settings"
+                        ? "a new cluster id and ports; the old CAs and keys"
                         : "a new cluster id, new CAs, certificates, ports");
+        BackupText.line(
+                out,
+                "settings",
+                source.secrets().isPresent()
+                        ? "the old cluster's"
+                        : "the defaults, because the old cluster's need --recovery-key");
+        BackupText.line(out, "warning", BackupSettings.NOT_RESTORED + " with `up --set`");
         if (!explained(source)) {
             return;
         }
@@ -195,6 +203,7 @@ final class RestoreOptions {
         if (source.secrets().isPresent()) {
             explainSecrets(source.secrets().get(), config, configurationFile);
         }
+        BackupText.line(out, "settings", BackupSettings.NOT_RESTORED + " in " + configurationFile);
         if (explained(source)) {
             if (source.secrets().isPresent()) {
                 source.secrets().get().install(config, InstantSource.system().instant());

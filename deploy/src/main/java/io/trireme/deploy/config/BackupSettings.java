@@ -22,6 +22,12 @@ public record BackupSettings(
         int retention,
         SortedMap<String, String> clusterSettings) {
     private static final Duration INTERVAL_DEFAULT = Duration.ofHours(6);
+
+    /** The notice of every restore, because a cluster without these starts and seems complete. */
+    public static final String NOT_RESTORED =
+            "a backup has no audit policy, audit webhook, OIDC, token, authorization or scheduler"
+                    + " files; if the old cluster used any, set them again";
+
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofDays(365);
     private static final int RETENTION_DEFAULT = 8;

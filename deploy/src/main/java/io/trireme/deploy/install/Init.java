@@ -1,6 +1,7 @@
 package io.trireme.deploy.install;
 
 import io.trireme.api.names.IpRange;
+import io.trireme.deploy.config.BackupSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
@@ -108,6 +109,7 @@ public final class Init {
         if (restore.isPresent()) {
             restore.get().apply(settings.validate());
             machine.report(restore.get().describe());
+            machine.report(BackupSettings.NOT_RESTORED + " in " + files.serverConfig());
         } else {
             ClusterPki.openOrCreate(files.pki(), machine.now()).issueServer(spec.name(), List.of());
         }
