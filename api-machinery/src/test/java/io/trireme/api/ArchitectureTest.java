@@ -88,7 +88,7 @@ class ArchitectureTest {
                     .dependOnClassesThat()
                     .resideInAPackage("org.yaml.snakeyaml..");
 
-    /** Agents have no Bouncy Castle on their class path. */
+    /** Agents and users of the client have no Bouncy Castle on their class path. */
     @ArchTest
     static final ArchRule onlyCertificateRequestsNeedBouncyCastle =
             noClasses()
@@ -98,6 +98,16 @@ class ArchitectureTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("org.bouncycastle..");
+
+    /** The model is an optional dependency, which users of the client do not get. */
+    @ArchTest
+    static final ArchRule onlyNetworkPoliciesNeedTheNetworkingModel =
+            noClasses()
+                    .that()
+                    .haveNameNotMatching(".*\\.pod\\.(TrafficPolicy|PeerGroup)(\\$.*)?")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.fabric8.kubernetes.api.model.networking..");
 
     @ArchTest
     static final ArchRule celIsInOnePlace =
