@@ -100,10 +100,20 @@ final class PodDirectory {
 
     /** Unmounts the subPaths, which would keep a driver from unmounting their volume. */
     void removeSubPaths() throws IOException {
-        Path own = podsDirectory.resolve(uid);
-        if (Files.isDirectory(own)) {
-            try (var pod = Descriptor.openTrusted(FileName.of(own.toString()))) {
-                TreeRemoval.remove(pod, FileName.entry(SUB_PATHS));
+        removeEntry(List.of(SUB_PATHS));
+    }
+
+    /** The subPaths go too, since a mount of one would keep its tmpfs in memory. */
+    void removeEmptyDirs() throws IOException {
+        removeSubPaths();
+        removeEntry(volumes(VolumeKind.EMPTY_DIR));
+    }
+
+    private void removeEntry(List<String> names) throws IOException {
+        Path entry = podsDirectory.resolve(uid).resolve(String.join("/", names));
+        if (Files.isDirectory(entry.getParent())) {
+            try (var parent = Descriptor.openTrusted(FileName.of(entry.getParent().toString()))) {
+                TreeRemoval.remove(parent, FileName.entry(names.getLast()));
             }
         }
     }

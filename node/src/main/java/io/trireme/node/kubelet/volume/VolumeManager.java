@@ -155,6 +155,11 @@ public final class VolumeManager implements AutoCloseable {
         return Optional.ofNullable(podStorage.get(podUid));
     }
 
+    /** Deletes the emptyDirs of a pod that has terminated, without waiting for any driver. */
+    public void removeEmptyDirs(String podUid) throws IOException {
+        Blocking.run(new PodDirectory(podsDirectory, podUid)::removeEmptyDirs);
+    }
+
     /**
      * Unmounts everything below the pod's directory and deletes the directory. Call it when no
      * container of the pod runs.

@@ -4,8 +4,12 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.DeleteOptions;
+import io.trireme.node.cri.CriException;
 import io.trireme.node.kubelet.pod.PodSituation;
 import io.trireme.node.kubelet.volume.VolumeException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.Objects;
@@ -17,7 +21,10 @@ import java.util.Objects;
  * evicted pod, and every pod under disk pressure, loses its containers and logs at once.
  */
 final class PodCleanup {
+    private static final Logger log = LoggerFactory.getLogger(PodCleanup.class);
+
     private final WorkerParts parts;
+    private volatile boolean freed;
     private volatile boolean released;
     private volatile boolean removed;
     private volatile boolean removeEarly;
@@ -26,7 +33,12 @@ final class PodCleanup {
         this.parts = parts;
     }
 
-    /** Whether the pod has terminated, and its volumes and cgroup are gone. */
+    /** Whether the pod has terminated, and an eviction could free nothing more of it. */
+    boolean hasFreed() {
+        return freed;
+    }
+
+    /** Whether its volumes and cgroup are gone. */
     boolean hasReleased() {
         return released;
     }
@@ -48,6 +60,10 @@ final class PodCleanup {
     boolean run(PodSituation situation, boolean gone) throws IOException, InterruptedException {
         Pod pod = situation.pod();
         String uid = pod.getMetadata().getUid();
+        if (!freed) {
+            freeSpace(situation);
+            freed = true;
+        }
         if (!released) {
             parts.references().release(uid);
             tearDownVolumes(pod);
@@ -58,11 +74,7 @@ final class PodCleanup {
         if (!deleted && !removeEarly) {
             return false;
         }
-        for (var sandbox : situation.runtime().sandboxes()) {
-            // This removes its containers too.
-            parts.runtime().removeSandbox(sandbox.id());
-        }
-        parts.files().removePod(uid);
+        removeContainers(situation);
         removed = true;
         if (gone) {
             parts.admission().release(uid);
@@ -72,6 +84,27 @@ final class PodCleanup {
             delete(pod);
         }
         return gone;
+    }
+
+    /** This comes before the storage volumes, since their driver may hang. */
+    private void freeSpace(PodSituation situation) throws InterruptedException {
+        try {
+            parts.volumes().removeEmptyDirs(situation.pod().getMetadata().getUid());
+            if (removeEarly) {
+                removeContainers(situation);
+            }
+        } catch (IOException | CriException e) {
+            // The later steps repeat this work and report a failure. It must not delay an unmount.
+            log.atDebug().setCause(e).log("cannot free a terminated pod's disk space");
+        }
+    }
+
+    private void removeContainers(PodSituation situation) throws IOException, InterruptedException {
+        for (var sandbox : situation.runtime().sandboxes()) {
+            // This removes its containers too.
+            parts.runtime().removeSandbox(sandbox.id());
+        }
+        parts.files().removePod(situation.pod().getMetadata().getUid());
     }
 
     private void tearDownVolumes(Pod pod) throws InterruptedException {

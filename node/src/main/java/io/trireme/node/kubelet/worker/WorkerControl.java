@@ -25,7 +25,7 @@ final class WorkerControl implements PodControl {
     @Override
     public List<Pod> activePods() {
         return workers.all().stream()
-                .filter(worker -> worker.hasObserved() && !worker.cleanup().hasReleased())
+                .filter(worker -> worker.hasObserved() && !worker.cleanup().hasFreed())
                 .map(PodWorker::pod)
                 .toList();
     }

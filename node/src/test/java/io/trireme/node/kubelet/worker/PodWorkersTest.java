@@ -310,6 +310,39 @@ final class PodWorkersTest {
     }
 
     @Test
+    void evictedPodWhoseDriverIsAbsentFreesItsSpaceAndIsNoVictimAgain() throws Exception {
+        start();
+        create("web", "Burstable");
+        Pod pod = awaitPod("web", PodStates::ready);
+        Path directory = root.resolve("pods").resolve(pod.getMetadata().getUid());
+        Path scratch =
+                Files.createDirectories(
+                        directory.resolve("volumes/kubernetes.io~empty-dir/scratch"));
+        Files.createFile(scratch.resolve("large"));
+        Path record =
+                Files.writeString(
+                        Files.createDirectory(directory.resolve("csi-volumes")).resolve("pv.json"),
+"""
+{"driver": "absent.io", "handle": "h", "name": "pv", "inline": false,
+ "block": false, "attached": false, "published": true}""");
+
+        assertTrue(
+                workers.control().terminate(pod, Termination.underPressure("low", Duration.ZERO)));
+
+        await().until(
+                        () ->
+                                node.events.stream()
+                                        .anyMatch(
+                                                event ->
+                                                        event.matches(
+                                                                ".*FailedUnmount.*absent.io.*")));
+        assertEquals(List.of(), workers.control().activePods());
+        assertTrue(Files.notExists(scratch));
+        assertEquals(0, runtime.containerCount());
+        assertTrue(Files.exists(record));
+    }
+
+    @Test
     void pressureShowsInTheNodeAndRejectsBestEffortPods() throws IOException {
         start();
         NodeStatus status = awaitCondition("MemoryPressure", "False");
