@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.BooleanSupplier;
 
 /** The threads that protect the machine: eviction, image garbage collection and node shutdown. */
 final class Housekeeping implements EvictionManager.Host, AutoCloseable {
@@ -93,7 +94,7 @@ final class Housekeeping implements EvictionManager.Host, AutoCloseable {
     }
 
     private Duration collectImages() throws IOException, InterruptedException {
-        // Until the pods are known, so are not all images that they need.
+        // The images of pods that are not listed yet would count as unused.
         if (workers.awaitSynced(RETRY)) {
             images.collect(nodeStats().imageFs())
                     .ifPresent(message -> warn("FreeDiskSpaceFailed", message));
@@ -116,6 +117,11 @@ final class Housekeeping implements EvictionManager.Host, AutoCloseable {
     @Override
     public Summary summary() throws IOException, InterruptedException {
         return stats.summary();
+    }
+
+    @Override
+    public BooleanSupplier measureDirectories() throws IOException, InterruptedException {
+        return stats.measureDirectories();
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.metrics.MetricName;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.PodControl;
-import io.trireme.node.kubelet.pod.NodeState;
 import io.trireme.node.kubelet.pod.PodPlan;
 import io.trireme.node.kubelet.pod.Termination;
 import io.trireme.node.kubelet.stats.NodeStats;
@@ -22,13 +21,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.BooleanSupplier;
 
 /** The periodic check of the node's and its pods' usage, and the evictions that follow from it. */
 public final class EvictionManager {
     private static final Logger log = LoggerFactory.getLogger(EvictionManager.class);
     private static final Duration PERIOD = Duration.ofSeconds(10);
     private static final Duration CLEANUP_WAIT = Duration.ofSeconds(30);
-    private static final Duration MEASUREMENT_WAIT = Duration.ofSeconds(5);
+    private static final Duration MEASUREMENT_POLL = Duration.ofSeconds(2);
+
+    /** After this time pods are ranked by the directories that have been measured. */
+    private static final Duration MEASUREMENT_WAIT = Duration.ofMinutes(1);
 
     /** The node, as far as eviction reads and changes it. */
     public interface Host {
@@ -36,6 +39,9 @@ public final class EvictionManager {
         NodeStats nodeStats() throws IOException, InterruptedException;
 
         Summary summary() throws IOException, InterruptedException;
+
+        /** Starts to measure the pods' directories. The result says whether that has ended. */
+        BooleanSupplier measureDirectories() throws IOException, InterruptedException;
 
         void removeUnusedImages() throws InterruptedException;
 
@@ -52,10 +58,8 @@ public final class EvictionManager {
     private final PressureTracker tracker;
     private final Deadline started = Deadline.now();
 
-    /**
-     * Whether the last check had the pods' directories measured, which goes on in the background.
-     */
-    private boolean disksMeasured;
+    /** While a disk is low: whether the pods' directories are measured, or the wait is over. */
+    private Optional<BooleanSupplier> measurement = Optional.empty();
 
     public EvictionManager(EvictionConfig config, NodeContext context, PodControl pods, Host host) {
         this.config = config;
@@ -69,19 +73,10 @@ public final class EvictionManager {
     public Duration check() throws IOException, InterruptedException {
         Optional<PressureTracker.Crossing> due = observe();
         List<Pod> evicted = evictOverLimit();
-        boolean diskIsLow =
-                due.filter(
-                                crossing ->
-                                        crossing.threshold()
-                                                .signal()
-                                                .condition
-                                                .equals(NodeState.DISK_PRESSURE))
-                        .isPresent();
-        boolean canRank = disksMeasured || !diskIsLow;
-        disksMeasured = diskIsLow;
-        if (!canRank) {
-            var _ = host.summary();
-            return MEASUREMENT_WAIT;
+        if (due.filter(crossing -> crossing.threshold().signal().isDisk()).isEmpty()) {
+            measurement = Optional.empty();
+        } else if (!areDirectoriesMeasured()) {
+            return MEASUREMENT_POLL;
         }
         if (evicted.isEmpty() && due.isPresent()) {
             evicted = relieve(due.get());
@@ -90,6 +85,16 @@ public final class EvictionManager {
         return !evicted.isEmpty() && pods.awaitTerminated(evicted, CLEANUP_WAIT)
                 ? Duration.ofSeconds(1)
                 : PERIOD;
+    }
+
+    /** The largest directory takes longest, and its pod would rank as if it were empty. */
+    private boolean areDirectoriesMeasured() throws IOException, InterruptedException {
+        if (measurement.isEmpty()) {
+            BooleanSupplier ended = host.measureDirectories();
+            var deadline = Deadline.in(MEASUREMENT_WAIT);
+            measurement = Optional.of(() -> ended.getAsBoolean() || deadline.passed());
+        }
+        return measurement.orElseThrow().getAsBoolean();
     }
 
     private Optional<PressureTracker.Crossing> observe() throws IOException, InterruptedException {
@@ -127,7 +132,7 @@ public final class EvictionManager {
         Signal signal = first.threshold().signal();
         host.warn("EvictionThresholdMet", "Attempting to reclaim " + signal.resource);
         Optional<PressureTracker.Crossing> due = Optional.of(first);
-        if (signal.condition.equals(NodeState.DISK_PRESSURE)) {
+        if (signal.isDisk()) {
             reclaimDisk(signal);
             due = observe();
         }

@@ -52,6 +52,10 @@ public enum Signal {
                                                                                 ", ")))));
     }
 
+    boolean isDisk() {
+        return condition.equals(NodeState.DISK_PRESSURE);
+    }
+
     /** Empty if the signal cannot be measured, like the inodes of Btrfs. */
     Optional<Observation> observe(NodeStats node) {
         Optional<Observation> observed =

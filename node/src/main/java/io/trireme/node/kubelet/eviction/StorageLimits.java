@@ -75,8 +75,10 @@ final class StorageLimits {
                 .sum();
     }
 
+    /** A RuntimeClass's overhead raises a limit, but is none by itself. */
     private static long podLimit(Pod pod) {
-        return PodResources.limits(pod).amount(RESOURCE);
+        long total = PodResources.limits(pod).amount(RESOURCE);
+        return total > Amounts.of(pod.getSpec().getOverhead()).amount(RESOURCE) ? total : 0;
     }
 
     private static long sizeLimit(Volume volume) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -56,6 +57,11 @@ final class DirectoryUsage implements AutoCloseable {
             walks.execute(() -> measure(directory, entry));
         }
         return entry.usage;
+    }
+
+    /** Returns a test of whether the measurements that were started until this call have ended. */
+    BooleanSupplier startedWalksEnded() {
+        return walks.submit(() -> {})::isDone;
     }
 
     /** Forgets all other directories. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -68,6 +69,14 @@ public final class NodeStatistics implements SummaryProvider, AutoCloseable {
         disks.finish();
         return new Summary(
                 node(proc.findNetwork("self", now), nodeFs, imageFs, proc.findRlimit(now)), pods);
+    }
+
+    /**
+     * Starts to measure the directories whose usage is old. The result says when that has ended.
+     */
+    public BooleanSupplier measureDirectories() throws IOException, InterruptedException {
+        var _ = summary();
+        return directoryUsage.startedWalksEnded();
     }
 
     /** The node's part of the summary. Its cost does not grow with the pods. */

@@ -22,11 +22,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.function.BooleanSupplier;
 
 final class EvictionManagerTest {
     private static final long MIB = 1 << 20;
@@ -42,6 +44,7 @@ final class EvictionManagerTest {
     private long imageDiskSizeMib = 1000;
     private long unusedImagesMib;
     private long processes;
+    private int checksUntilMeasured;
     private SortedSet<String> conditions;
 
     @AfterEach
@@ -126,6 +129,12 @@ final class EvictionManagerTest {
                     }
 
                     @Override
+                    public BooleanSupplier measureDirectories() {
+                        calls.add("measure");
+                        return () -> checksUntilMeasured-- <= 0;
+                    }
+
+                    @Override
                     public void removeUnusedImages() {
                         calls.add("images");
                         diskMib += unusedImagesMib;
@@ -195,11 +204,26 @@ final class EvictionManagerTest {
         check("nodefs.available<10%", 3);
         assertEquals(
                 List.of(
-                        "summary",
+                        "measure",
                         "EvictionThresholdMet: Attempting to reclaim ephemeral-storage",
                         "images"),
                 calls);
         assertEquals(List.of("remove containers"), pods.calls);
+        assertEquals(Set.of("DiskPressure"), conditions);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5,0", "6,1"})
+    void noPodIsEvictedForDiskSpaceUntilTheDirectoriesAreMeasured(int checks, int evictions)
+            throws Exception {
+        add("web", requesting("0", 0), 0, 1, 1);
+        diskMib = 50;
+        checksUntilMeasured = 5;
+
+        check("nodefs.available<10%", checks);
+
+        assertEquals(evictions, pods.terminated().size());
+        assertEquals(1, Collections.frequency(calls, "measure"));
         assertEquals(Set.of("DiskPressure"), conditions);
     }
 
@@ -212,7 +236,7 @@ final class EvictionManagerTest {
         imageDiskSizeMib = 2000;
         diskMib = 1;
         imageDiskMib = 1;
-        check(fs + ".available<10%", 2);
+        check(fs + ".available<10%", 1);
         assertEquals(List.of(victim + " 0s"), pods.terminated());
         assertEquals(removesImages, calls.contains("images"));
     }
@@ -230,6 +254,7 @@ final class EvictionManagerTest {
                 11,
                 0);
         add("exact", sized + ",`containers`:[" + limited.formatted("a") + "]", 0, 5, 5);
+        add("overhead", "`overhead`:{`ephemeral-storage`:`1Mi`}", 0, 6, 6);
         add("critical", sized + ",`priorityClassName`:`system-node-critical`", 0, 0, 6);
         check("", 1);
         assertEquals(
