@@ -19,41 +19,55 @@ final class Blocking {
 
     private Blocking() {}
 
+    /**
+     * Runs the action on a platform thread. An interrupt is passed on and stays set, but the call
+     * returns only when the action has ended, so that it never overlaps a teardown.
+     */
     static void run(Action action) throws IOException {
-        var _ =
-                call(
+        var task =
+                new FutureTask<>(
                         () -> {
                             action.run();
                             return true;
                         });
-    }
-
-    /**
-     * Runs the work on a platform thread. An interrupt is passed on and stays set, but the call
-     * returns only when the work has ended, so that it never overlaps a teardown.
-     */
-    static <T> T call(Work<T> work) throws IOException {
-        var task = new FutureTask<T>(work::run);
-        Thread thread = Thread.ofPlatform().name("volume-io").daemon().start(task);
+        Thread thread = start(task);
         boolean interrupted = false;
         try {
             while (true) {
                 try {
-                    return task.get();
+                    var _ = await(task);
+                    return;
                 } catch (InterruptedException _) {
                     interrupted = true;
                     thread.interrupt();
                 }
             }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Runs work that changes nothing on a platform thread. An interrupt abandons it. */
+    static <T> T read(Work<T> work) throws IOException, InterruptedException {
+        var task = new FutureTask<T>(work::run);
+        var _ = start(task);
+        return await(task);
+    }
+
+    private static Thread start(Runnable task) {
+        return Thread.ofPlatform().name("volume-io").daemon().start(task);
+    }
+
+    private static <T> T await(FutureTask<T> task) throws IOException, InterruptedException {
+        try {
+            return task.get();
         } catch (ExecutionException e) {
             switch (e.getCause()) {
                 case IOException failure -> throw failure;
                 case RuntimeException failure -> throw failure;
                 default -> throw new IllegalStateException(e);
-            }
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
             }
         }
     }

@@ -42,22 +42,32 @@ record LocalMounter(PodVolume use, BoundClaim bound) implements Mounter {
             return source.toRealPath();
         }
         Path target = MountProgram.prepareTarget(use.directory(), PLUGIN, bound.volumeName());
-        switch (type) {
-            case DIRECTORY -> bindDirectory(source, target);
-            case BLOCK_DEVICE -> mountDevice(source, target);
-            default ->
-                    throw new VolumeException(
-                            "path \"" + source + "\" is neither a directory nor a block device");
+        if (!MountTable.isMountPoint(target)) {
+            // A reboot leaves the marker without its mount.
+            Files.deleteIfExists(readyMarker(target));
+            switch (type) {
+                case DIRECTORY -> bindDirectory(source, target);
+                case BLOCK_DEVICE -> mountDevice(source, target);
+                default ->
+                        throw new VolumeException(
+                                "path \""
+                                        + source
+                                        + "\" is neither a directory nor a block device");
+            }
+        }
+        if (Files.notExists(readyMarker(target))) {
+            Blocking.run(() -> applyFsGroup(target));
+            Files.createFile(readyMarker(target));
         }
         return target;
     }
 
     /** As in Kubernetes, these are the numbers of the whole file system. */
     @Override
-    public Optional<FsStats> findUsage(Path mounted) throws IOException {
+    public Optional<FsStats> findUsage(Path mounted) throws IOException, InterruptedException {
         return bound.isBlock()
                 ? Optional.empty()
-                : Blocking.call(() -> FileSystems.find(mounted, use.context().clock().instant()));
+                : Blocking.read(() -> FileSystems.find(mounted, use.context().clock().instant()));
     }
 
     /** A new volume can be bound a moment before this node has created its directory. */
@@ -70,7 +80,7 @@ record LocalMounter(PodVolume use, BoundClaim bound) implements Mounter {
                                 : Duration.ZERO);
         while (true) {
             var type =
-                    Blocking.call(
+                    Blocking.read(
                             () -> HostPaths.findType(FileName.of(source.toString()).components()));
             if (type.isPresent()) {
                 return type.get();
@@ -82,12 +92,13 @@ record LocalMounter(PodVolume use, BoundClaim bound) implements Mounter {
         }
     }
 
-    /** The ownership changes first, so an existing mount proves that nothing is left to do. */
-    private void bindDirectory(Path source, Path target) throws IOException, InterruptedException {
-        if (MountTable.isMountPoint(target)) {
-            return;
-        }
-        Blocking.run(() -> applyFsGroup(source, target));
+    /** Exists once the fsGroup is applied, so that an agent's restart changes no file of a pod. */
+    private static Path readyMarker(Path target) {
+        return target.resolveSibling("." + target.getFileName());
+    }
+
+    /** The mounts below the directory are no part of the volume. */
+    private void bindDirectory(Path source, Path target) throws InterruptedException {
         var options = new ArrayList<>(List.of("bind"));
         options.addAll(bound.mountOptions());
         if (use.readOnly()) {
@@ -97,36 +108,31 @@ record LocalMounter(PodVolume use, BoundClaim bound) implements Mounter {
     }
 
     /** Pods share the device's superblock, so only their containers' mounts are read-only. */
-    private void mountDevice(Path device, Path target) throws IOException, InterruptedException {
-        if (!MountTable.isMountPoint(target)) {
-            String type = requireNonNullElse(bound.volume().getSpec().getLocal().getFsType(), "");
-            try {
-                MountProgram.run(
-                        MountProgram.command(
-                                type, bound.mountOptions(), device.toString(), target));
-            } catch (VolumeException e) {
-                throw new VolumeException(
-                        e.getMessage()
-                                + " (the device needs a file system; the kubelet creates none)",
-                        e);
-            }
+    private void mountDevice(Path device, Path target) throws InterruptedException {
+        String type = requireNonNullElse(bound.volume().getSpec().getLocal().getFsType(), "");
+        try {
+            MountProgram.run(
+                    MountProgram.command(type, bound.mountOptions(), device.toString(), target));
+        } catch (VolumeException e) {
+            throw new VolumeException(
+                    e.getMessage() + " (the device needs a file system; the kubelet creates none)",
+                    e);
         }
-        Blocking.run(() -> applyFsGroup(target, target));
     }
 
-    /** As in Kubernetes, a volume that another pod has mounted keeps its group. */
-    private void applyFsGroup(Path root, Path target) throws IOException {
+    /** As in Kubernetes, a volume that another pod uses keeps its group. */
+    private void applyFsGroup(Path target) throws IOException {
         Optional<FsGroup> wanted = FsGroup.of(use.pod());
         if (wanted.isEmpty() || use.readOnly()) {
             return;
         }
         boolean shared = false;
         for (Path other : mountPoints(use.directory().podsDirectory(), bound.volumeName())) {
-            shared |= !other.equals(target) && MountTable.isMountPoint(other);
+            shared |= Files.exists(readyMarker(other)) && MountTable.isMountPoint(other);
         }
         if (!shared) {
-            wanted.get().apply(root);
-        } else if (FsGroup.groupOf(root) != wanted.get().group()) {
+            wanted.get().apply(target);
+        } else if (FsGroup.groupOf(target) != wanted.get().group()) {
             use.context()
                     .events()
                     .warning(
@@ -136,7 +142,7 @@ record LocalMounter(PodVolume use, BoundClaim bound) implements Mounter {
                                     .formatted(
                                             wanted.get().group(),
                                             bound.volumeName(),
-                                            FsGroup.groupOf(root)));
+                                            FsGroup.groupOf(target)));
         }
     }
 }

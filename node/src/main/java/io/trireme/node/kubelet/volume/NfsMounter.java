@@ -23,8 +23,8 @@ record NfsMounter(PodVolume use, String name, NFSVolumeSource source, List<Strin
     }
 
     @Override
-    public Optional<FsStats> findUsage(Path mounted) throws IOException {
-        return Blocking.call(() -> FileSystems.find(mounted, use.context().clock().instant()));
+    public Optional<FsStats> findUsage(Path mounted) throws IOException, InterruptedException {
+        return Blocking.read(() -> FileSystems.find(mounted, use.context().clock().instant()));
     }
 
     List<String> command(Path target) {

@@ -74,7 +74,7 @@ final class NodeStorage implements AutoCloseable {
                             "No plugin can register in %s: this kubelet's directory is %s. Configure the plugin for that, or remove %s and recreate this pod"
                                     .formatted(path, root.own(), root.stock()));
         }
-        HostPaths.prepare(source);
+        Blocking.run(() -> HostPaths.prepare(source));
     }
 
     /** The mounter of a volume that the pod declares inline. */
@@ -107,7 +107,7 @@ final class NodeStorage implements AutoCloseable {
             throw new VolumeException("mount options are not supported for this volume type");
         }
         return () -> {
-            Blocking.run(() -> prepareHostPath(use.pod(), spec.getHostPath()));
+            prepareHostPath(use.pod(), spec.getHostPath());
             return Path.of(HostPaths.absolute(spec.getHostPath()));
         };
     }

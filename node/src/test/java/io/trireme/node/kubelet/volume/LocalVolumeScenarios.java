@@ -112,6 +112,26 @@ final class LocalVolumeScenarios implements AutoCloseable {
         assertEquals("660 7", mode(file));
     }
 
+    public void fsGroupSparesMountsBelowTheVolumeAndIsNotAppliedAgainAfterARestart()
+            throws Exception {
+        Path outside = Files.createDirectory(root.resolve("outside"));
+        Path foreign = Files.createFile(outside.resolve("f"));
+        commands.run(
+                "mount",
+                "--bind",
+                outside.toString(),
+                Files.createDirectory(data.resolve("mount")).toString());
+        bindLocal("pv", data, "");
+        Pod pod = pod("a", "pv", CONTAINER + ",`securityContext`:{`fsGroup`:7}");
+
+        Path key = Files.createFile(node.mount(pod).resolve("key"));
+        node.restartAgent();
+        node.mount(pod);
+
+        assertEquals(
+                List.of("2770 7", "600 7", "600 0"), List.of(mode(data), mode(key), mode(foreign)));
+    }
+
     public void hostPathVolumeIsUsedInPlace() throws Exception {
         node.bind("pv", "`hostPath`:{`path`:`" + data + "/new`,`type`:`DirectoryOrCreate`}");
 
