@@ -13,6 +13,7 @@ import io.trireme.node.kubelet.csi.v1.PluginRegistration.PluginInfo;
 import io.trireme.node.kubelet.csi.v1.PluginRegistration.RegistrationStatus;
 import io.trireme.node.kubelet.csi.v1.RegistrationGrpc;
 import io.trireme.node.task.Deadline;
+import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
 
@@ -20,7 +21,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -74,6 +74,9 @@ public final class CsiPlugins implements AutoCloseable {
 
     private final Map<SocketFile, CsiPlugin> plugins = new ConcurrentHashMap<>();
 
+    /** The Node's UID at the last scan. */
+    private String nodeUid = "";
+
     /**
      * @param registered called when a driver has registered; must not block
      */
@@ -87,7 +90,8 @@ public final class CsiPlugins implements AutoCloseable {
     }
 
     public void start() {
-        tasks.start("plugin-scan", this::scanForever);
+        tasks.start(
+                "plugin-scan", () -> PeriodicTask.repeat(this::poll, SCAN_PERIOD, new Wakeup()));
         tasks.start("csi-node", this::publishForever);
     }
 
@@ -104,29 +108,17 @@ public final class CsiPlugins implements AutoCloseable {
         return byName;
     }
 
-    private void scanForever() throws InterruptedException {
-        String lastError = "";
-        String nodeUid = "";
-        while (true) {
-            String uid =
-                    node.find(ObjectKey.clusterScoped(context.nodeName()))
-                            .map(found -> found.getMetadata().getUid())
-                            .orElse("");
-            if (!uid.equals(nodeUid)) {
-                nodeUid = uid;
-                publisher.signal();
-            }
-            try {
-                follow(scan());
-                lastError = "";
-            } catch (IOException | UncheckedIOException e) {
-                if (!e.toString().equals(lastError)) {
-                    lastError = e.toString();
-                    log.atWarn().addKeyValue("reason", lastError).log("cannot scan for plugins");
-                }
-            }
-            Thread.sleep(SCAN_PERIOD);
+    private Duration poll() throws IOException {
+        String uid =
+                node.find(ObjectKey.clusterScoped(context.nodeName()))
+                        .map(found -> found.getMetadata().getUid())
+                        .orElse("");
+        if (!uid.equals(nodeUid)) {
+            nodeUid = uid;
+            publisher.signal();
         }
+        follow(scan());
+        return SCAN_PERIOD;
     }
 
     private Set<SocketFile> scan() throws IOException {

@@ -5,20 +5,16 @@ import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.trireme.api.volume.CsiVolumeId;
 import io.trireme.client.ApiClientException;
-import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.json.ObjectCodec;
-import io.trireme.client.retry.Backoff;
 import io.trireme.node.NodeContext;
 import io.trireme.node.task.Deadline;
+import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -26,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -35,7 +32,8 @@ import java.util.function.Supplier;
  * {@code volumesAttached} only in a version in which it is not in use.
  */
 final class Attachments implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Attachments.class);
+    private static final Duration RETRY = Duration.ofSeconds(2);
+    private static final Duration RESYNC_PERIOD = Duration.ofMinutes(10);
     private static final Duration ATTACH_TIMEOUT = Duration.ofMinutes(2);
 
     private final NodeContext context;
@@ -59,7 +57,8 @@ final class Attachments implements AutoCloseable {
 
     void start() {
         informer.addHandler(new NodeChanges(wakeup));
-        tasks.start("volumes-in-use", this::reportForever);
+        tasks.start(
+                "volumes-in-use", () -> PeriodicTask.repeat(this::reportIfStale, RETRY, wakeup));
     }
 
     void inUseChanged() {
@@ -104,29 +103,14 @@ final class Attachments implements AutoCloseable {
         return node.getMetadata().getAnnotations().containsKey(CsiVolumeId.CONTROLLER_MANAGED);
     }
 
-    private void reportForever() throws InterruptedException {
-        var backoff = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
-        while (true) {
-            wakeup.await(Duration.ofMinutes(10));
-            try {
-                if (informer.find(key)
-                        .filter(
-                                node ->
-                                        !isManaged(node)
-                                                || !status(node)
-                                                        .getVolumesInUse()
-                                                        .equals(inUse.get()))
-                        .isPresent()) {
-                    var _ = report();
-                }
-                backoff.reset();
-            } catch (ApiClientException | ApiUnreachableException e) {
-                log.atWarn()
-                        .addKeyValue("reason", e.getMessage())
-                        .log("cannot report the volumes in use, will retry");
-                wakeup.signalAfter(backoff.next());
-            }
+    private Duration reportIfStale() throws InterruptedException {
+        Optional<Node> cached = informer.find(key);
+        if (cached.isPresent()
+                && !(isManaged(cached.get())
+                        && status(cached.get()).getVolumesInUse().equals(inUse.get()))) {
+            var _ = report();
         }
+        return RESYNC_PERIOD;
     }
 
     /** Returns a current Node that has the volumes in use. */

@@ -8,16 +8,14 @@ import static io.trireme.api.volume.LocalVolumeProtocol.REMOVED;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.trireme.api.volume.LocalVolumeProtocol;
-import io.trireme.client.ApiClientException;
-import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
-import io.trireme.client.retry.Backoff;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
+import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
 
@@ -44,6 +42,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 public final class LocalVolumeDirectories implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LocalVolumeDirectories.class);
     private static final Duration RETRY = Duration.ofSeconds(2);
+    private static final Duration RESYNC_PERIOD = Duration.ofMinutes(10);
 
     private final Path directory;
     private final Path podsDirectory;
@@ -85,21 +84,14 @@ public final class LocalVolumeDirectories implements AutoCloseable {
         informer.addHandler(new NodeChanges(wakeup));
         tasks.start(
                 name,
-                () -> {
-                    var backoff = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
-                    while (true) {
-                        wakeup.await(Duration.ofMinutes(10));
-                        try {
-                            step.run();
-                            backoff.reset();
-                        } catch (ApiClientException | ApiUnreachableException e) {
-                            log.atWarn()
-                                    .addKeyValue("reason", e.getMessage())
-                                    .log("cannot sync local volumes, will retry");
-                            wakeup.signalAfter(backoff.next());
-                        }
-                    }
-                });
+                () ->
+                        PeriodicTask.repeat(
+                                () -> {
+                                    step.run();
+                                    return RESYNC_PERIOD;
+                                },
+                                RETRY,
+                                wakeup));
     }
 
     private static Map<String, String> requests(Node node) {
