@@ -23,7 +23,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -90,7 +89,7 @@ final class PodActions {
                         mayStart = mayStart && starter.resume(situation, container, id);
                 case PodAction.BackOff backOff -> backOff(situation.pod(), backOff);
                 case PodAction.Stop stop -> stopper.stop(situation, stop);
-                case PodAction.Resize resize -> resize(situation.pod(), resize);
+                case PodAction.Resize resize -> resize(situation, resize);
                 case PodAction.StopSandbox(var id) -> stopSandbox(situation.pod(), id);
                 case PodAction.RemoveSandbox(var id) -> parts.runtime().removeSandbox(id);
                 case PodAction.Remove(var instance) -> {
@@ -135,20 +134,31 @@ final class PodActions {
         }
     }
 
-    private void resize(Pod pod, PodAction.Resize action) throws IOException, InterruptedException {
+    private void resize(PodSituation situation, PodAction.Resize action)
+            throws IOException, InterruptedException {
         if (!resizeGate.isOpen()) {
             return;
         }
+        Pod pod = situation.pod();
         var resources = parts.containerConfigs().resources(pod, action.container().spec());
-        OptionalLong used = findMemoryUsage(action.id());
-        long limit = resources.getMemoryLimitInBytes();
-        if (limit > 0 && used.orElse(0) > limit) {
-            // With cgroup v2 the kernel would accept the limit and kill the container.
-            failResize(
-                    pod,
-                    action,
-                    "attempting to set container \"%s\" memory limit (%d) below current usage (%d)"
-                            .formatted(action.container().name(), limit, used.getAsLong()));
+        Map<String, Long> usage = memoryUsage();
+        long podUsage =
+                situation.runtime().alive().stream()
+                        .mapToLong(instance -> usage.getOrDefault(instance.id(), 0L))
+                        .sum();
+        Optional<String> obstacle =
+                findLimitBelowUsage(
+                                "container \"" + action.container().name() + "\"",
+                                resources.getMemoryLimitInBytes(),
+                                usage.getOrDefault(action.id(), 0L))
+                        .or(
+                                () ->
+                                        findLimitBelowUsage(
+                                                "pod",
+                                                ResourceLimits.ofPod(pod).memoryBytes(),
+                                                podUsage));
+        if (obstacle.isPresent()) {
+            failResize(pod, action, obstacle.get());
             return;
         }
         // The kernel rejects a container's limit above its pod's, so the pod's is set afterwards.
@@ -163,15 +173,26 @@ final class PodActions {
         }
     }
 
-    /** Empty if the runtime cannot tell, which must not prevent a resize. */
-    private OptionalLong findMemoryUsage(String id) throws InterruptedException {
+    /** With cgroup v2 the kernel would accept such a limit and kill a container. */
+    private static Optional<String> findLimitBelowUsage(String owner, long limit, long usage) {
+        return limit > 0 && usage > limit
+                ? Optional.of(
+                        "attempting to set %s memory limit (%d) below current usage (%d)"
+                                .formatted(owner, limit, usage))
+                : Optional.empty();
+    }
+
+    /** By container id. Empty if the runtime has no statistics, which must not prevent a resize. */
+    private Map<String, Long> memoryUsage() throws InterruptedException {
         try {
             return parts.runtime().containerStats().stream()
-                    .filter(stats -> stats.getAttributes().getId().equals(id))
-                    .mapToLong(stats -> stats.getMemory().getWorkingSetBytes().getValue())
-                    .findFirst();
+                    .collect(
+                            Collectors.toMap(
+                                    stats -> stats.getAttributes().getId(),
+                                    stats -> stats.getMemory().getWorkingSetBytes().getValue(),
+                                    Math::max));
         } catch (CriException _) {
-            return OptionalLong.empty();
+            return Map.of();
         }
     }
 

@@ -22,6 +22,7 @@ import io.trireme.node.kubelet.pod.SandboxInstance;
 import io.trireme.node.kubelet.pod.Termination;
 import io.trireme.node.kubelet.runtime.PodObserver;
 import io.trireme.node.kubelet.runtime.RuntimeInfo;
+import io.trireme.node.kubelet.volume.VolumeException;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
@@ -183,6 +184,7 @@ final class PodWorker {
         boolean expected =
                 e instanceof CriException
                         || e instanceof IOException
+                        || e instanceof VolumeException
                         || e instanceof ApiUnreachableException
                         || e instanceof ApiClientException;
         log.atWarn()

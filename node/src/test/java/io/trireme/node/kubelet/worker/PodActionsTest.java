@@ -127,17 +127,29 @@ final class PodActionsTest {
             }
             case "containerStats" ->
                     List.of(
-                            Cri.ContainerStats.newBuilder()
-                                    .setAttributes(Cri.ContainerAttributes.newBuilder().setId("id"))
-                                    .setMemory(
-                                            Cri.MemoryUsage.newBuilder()
-                                                    .setWorkingSetBytes(
-                                                            Cri.UInt64Value.newBuilder()
-                                                                    .setValue(2000)))
-                                    .build());
+                            usingMemory("id", 2000),
+                            usingMemory("other", 500),
+                            usingMemory("foreign", 9000));
             case "startContainer" -> settingsAtStart.add(setting());
             default -> throw new CriException(CriException.Kind.OTHER, "Unknown", call + " failed");
         };
+    }
+
+    private static Cri.ContainerStats usingMemory(String id, long bytes) {
+        return Cri.ContainerStats.newBuilder()
+                .setAttributes(Cri.ContainerAttributes.newBuilder().setId(id))
+                .setMemory(
+                        Cri.MemoryUsage.newBuilder()
+                                .setWorkingSetBytes(Cri.UInt64Value.newBuilder().setValue(bytes)))
+                .build();
+    }
+
+    private static ContainerInstance running(String id) {
+        var status =
+                Cri.ContainerStatus.newBuilder()
+                        .setId(id)
+                        .setState(Cri.ContainerState.CONTAINER_RUNNING);
+        return new ContainerInstance(status.build(), "s", Duration.ZERO);
     }
 
     private String setting() throws IOException {
@@ -172,14 +184,8 @@ final class PodActionsTest {
     @Test
     void volumesAreRefreshedWhileTheCgroupCannotBeWritten() throws Exception {
         Files.createFile(root.resolve("cgroup"));
-        var running =
-                Cri.ContainerStatus.newBuilder()
-                        .setState(Cri.ContainerState.CONTAINER_RUNNING)
-                        .build();
 
-        assertThrows(
-                IOException.class,
-                () -> execute(List.of(new ContainerInstance(running, "s", Duration.ZERO))));
+        assertThrows(IOException.class, () -> execute(List.of(running("id"))));
 
         assertEquals("first", setting());
     }
@@ -206,6 +212,19 @@ final class PodActionsTest {
         assertEquals(
                 Optional.of(
                         "attempting to set container \"app\" memory limit (1000) below current usage (2000)"),
+                actions.progress(Map.of(), Optional.empty()).resizeError());
+    }
+
+    @Test
+    void podsMemoryLimitIsNotLoweredBelowTheUsageOfItsContainersTogether() throws Exception {
+        pod.getSpec()
+                .setResources(
+                        FakeNode.parse(ResourceRequirements.class, "{`limits`:{`memory`:`2200`}}"));
+        execute(
+                List.of(running("id"), running("other")),
+                new PodAction.Resize(PodContainer.of(pod).getFirst(), "id"));
+        assertEquals(
+                Optional.of("attempting to set pod memory limit (2200) below current usage (2500)"),
                 actions.progress(Map.of(), Optional.empty()).resizeError());
     }
 
