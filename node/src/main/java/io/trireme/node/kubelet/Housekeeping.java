@@ -33,6 +33,9 @@ final class Housekeeping implements EvictionManager.Host, AutoCloseable {
     private static final Duration IMAGE_GC_PERIOD = Duration.ofMinutes(5);
     private static final Duration RETRY = Duration.ofSeconds(10);
 
+    /** After this time a pod that cannot be synced does not hold up evictions. */
+    private static final Duration START_GRACE = Duration.ofMinutes(2);
+
     private final KubeletPolicy policy;
     private final NodeContext context;
     private final PodWorkers workers;
@@ -40,6 +43,7 @@ final class Housekeeping implements EvictionManager.Host, AutoCloseable {
     private final NodeStatistics stats;
     private final ImageCollector images;
     private final Tasks tasks = new Tasks();
+    private final Deadline startGrace = Deadline.in(START_GRACE);
 
     Housekeeping(
             KubeletPolicy policy,
@@ -117,6 +121,11 @@ final class Housekeeping implements EvictionManager.Host, AutoCloseable {
     @Override
     public Summary summary() throws IOException, InterruptedException {
         return stats.summary();
+    }
+
+    @Override
+    public boolean awaitPods() throws InterruptedException {
+        return startGrace.passed() || workers.awaitSynced(RETRY);
     }
 
     @Override

@@ -40,6 +40,9 @@ public final class EvictionManager {
 
         Summary summary() throws IOException, InterruptedException;
 
+        /** Waits a while for the pods' first sync. Returns false if evictions must wait longer. */
+        boolean awaitPods() throws InterruptedException;
+
         /** Starts to measure the pods' directories. The result says whether that has ended. */
         BooleanSupplier measureDirectories() throws IOException, InterruptedException;
 
@@ -72,6 +75,14 @@ public final class EvictionManager {
     /** Checks once, and returns the time until the next check. */
     public Duration check() throws IOException, InterruptedException {
         Optional<PressureTracker.Crossing> due = observe();
+        if (due.isPresent() && !host.awaitPods()) {
+            // The pods cannot be ranked yet, but the disk needs room even without an API server.
+            Signal signal = due.get().threshold().signal();
+            if (signal.isDisk()) {
+                reclaimDisk(signal);
+            }
+            return PERIOD;
+        }
         List<Pod> evicted = evictOverLimit();
         if (due.filter(crossing -> crossing.threshold().signal().isDisk()).isEmpty()) {
             measurement = Optional.empty();

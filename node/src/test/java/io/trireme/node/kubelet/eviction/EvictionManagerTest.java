@@ -45,6 +45,7 @@ final class EvictionManagerTest {
     private long unusedImagesMib;
     private long processes;
     private int checksUntilMeasured;
+    private boolean podsKnown = true;
     private SortedSet<String> conditions;
 
     @AfterEach
@@ -129,6 +130,11 @@ final class EvictionManagerTest {
                     }
 
                     @Override
+                    public boolean awaitPods() {
+                        return podsKnown;
+                    }
+
+                    @Override
                     public BooleanSupplier measureDirectories() {
                         calls.add("measure");
                         return () -> checksUntilMeasured-- <= 0;
@@ -210,6 +216,22 @@ final class EvictionManagerTest {
                 calls);
         assertEquals(List.of("remove containers"), pods.calls);
         assertEquals(Set.of("DiskPressure"), conditions);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"memory,''", "nodefs,images"})
+    void restartedKubeletEvictsNoPodUntilItKnowsAll(String resource, String reclaimed)
+            throws Exception {
+        add("first-to-sync", requesting("0", 0), 1, 1, 1);
+        memoryMib = 50;
+        diskMib = 50;
+        podsKnown = false;
+
+        check(resource + ".available<10%", 1);
+
+        assertEquals(List.of(), pods.terminated());
+        assertEquals(reclaimed, String.join(" ", calls));
+        assertEquals(1, conditions.size());
     }
 
     @ParameterizedTest
