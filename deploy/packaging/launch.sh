@@ -76,7 +76,7 @@ tuning() {
       -Dio.netty.allocator.type=pooled -Dio.netty.allocator.numDirectArenas=1
       -Dio.netty.allocator.numHeapArenas=0 -Dio.netty.allocator.maxOrder=5
       -Dio.grpc.netty.useCustomAllocator=false -Dio.netty.jfr.enabled=false) ;;
-    hollow-nodes) common+=(-Xms16m "-Xmx${TRIREME_HEAP_MAX:-512m}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
+    hollow-nodes | chaos) common+=(-Xms16m "-Xmx${TRIREME_HEAP_MAX:-512m}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
     *) common+=(-Xms8m -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
   esac
   # Whatever is wanted besides; the last of two that contradict each other counts.

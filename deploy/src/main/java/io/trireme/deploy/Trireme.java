@@ -3,6 +3,7 @@ package io.trireme.deploy;
 import io.trireme.deploy.command.AgentCommand;
 import io.trireme.deploy.command.BalancerCommand;
 import io.trireme.deploy.command.CertificatesCommand;
+import io.trireme.deploy.command.ChaosCommand;
 import io.trireme.deploy.command.DownCommand;
 import io.trireme.deploy.command.ExplainCommand;
 import io.trireme.deploy.command.HaproxyCommand;
@@ -49,6 +50,7 @@ import java.nio.file.Path;
             UpCommand.class,
             StatusCommand.class,
             ExplainCommand.class,
+            ChaosCommand.class,
             DownCommand.class,
             LogsCommand.class,
             ImageCommand.class,

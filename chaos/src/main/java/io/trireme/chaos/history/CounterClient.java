@@ -25,6 +25,7 @@ final class CounterClient implements AutoCloseable {
 
     private final String namespace;
     private final HttpTransport transport;
+    private final ApiClient api;
     private final ResourceClient<ConfigMap> configMaps;
 
     CounterClient(URI server, SSLContext tls, String namespace) {
@@ -36,7 +37,12 @@ final class CounterClient implements AutoCloseable {
                                         Duration.ofSeconds(2),
                                         Duration.ofSeconds(15),
                                         Duration.ofSeconds(90)));
-        this.configMaps = new ApiClient(transport).resource(ConfigMap.class);
+        this.api = new ApiClient(transport);
+        this.configMaps = api.resource(ConfigMap.class);
+    }
+
+    ApiClient api() {
+        return api;
     }
 
     ResourceClient<ConfigMap> configMaps() {

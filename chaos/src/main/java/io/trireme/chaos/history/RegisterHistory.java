@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What clients did to one counter and what they saw of it, with the time of each by one clock.
@@ -33,10 +34,23 @@ public record RegisterHistory(
      * @return one sentence each; empty when all is well
      */
     public List<String> violations() {
+        var found = new ArrayList<>(readViolations());
+        found.addAll(watchViolations());
+        return found;
+    }
+
+    /** The part of {@link #violations} that concerns reads. */
+    public List<String> readViolations() {
         var found = new ArrayList<String>();
         checkValues(found);
         checkReadsAgainstWrites(found);
         checkReadsAgainstReads(found);
+        return found;
+    }
+
+    /** The part of {@link #violations} that concerns watches. */
+    public List<String> watchViolations() {
+        var found = new ArrayList<String>();
         watched.forEach((client, values) -> checkWatch(client, values, found));
         return found;
     }
@@ -130,11 +144,7 @@ public record RegisterHistory(
 
     /** The largest acknowledged value; the register may by now hold it or a later unknown one. */
     public long lastAcknowledged() {
-        return writes.stream()
-                .filter(write -> write.outcome() == Outcome.ACKNOWLEDGED)
-                .mapToLong(Write::value)
-                .max()
-                .orElse(0);
+        return acknowledged().mapToLong(Write::value).max().orElse(0);
     }
 
     /** True if the register may hold this value when nothing is in flight any more. */
@@ -146,6 +156,36 @@ public record RegisterHistory(
                                         write ->
                                                 write.value() == value
                                                         && write.outcome() == Outcome.UNKNOWN));
+    }
+
+    /** The number of reads that missed a write which was acknowledged before they began. */
+    public long staleReads() {
+        return reads.stream()
+                .filter(
+                        read ->
+                                acknowledged()
+                                        .anyMatch(
+                                                write ->
+                                                        write.endNanos() < read.startNanos()
+                                                                && write.value() > read.value()))
+                .count();
+    }
+
+    /**
+     * The acknowledged values that are gone: those above the final value, and those that no watch
+     * delivered.
+     */
+    public List<Long> lostWrites(long finalValue) {
+        var delivered = new HashSet<Long>();
+        watched.values().forEach(delivered::addAll);
+        return acknowledged()
+                .map(Write::value)
+                .filter(value -> value > finalValue || !delivered.contains(value))
+                .toList();
+    }
+
+    private Stream<Write> acknowledged() {
+        return writes.stream().filter(write -> write.outcome() == Outcome.ACKNOWLEDGED);
     }
 
     public long count(Outcome outcome) {

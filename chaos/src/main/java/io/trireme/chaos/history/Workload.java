@@ -1,8 +1,10 @@
 package io.trireme.chaos.history;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.trireme.chaos.history.Outages.Answer;
 import io.trireme.chaos.history.RegisterHistory.Read;
 import io.trireme.chaos.history.RegisterHistory.Write;
+import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 
@@ -22,6 +24,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 import javax.net.ssl.SSLContext;
 
@@ -39,6 +43,7 @@ public final class Workload implements AutoCloseable {
 
     private final String namespace;
     private final String name;
+    private final Consumer<Request> listener;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("client-", 0).factory());
@@ -53,57 +58,111 @@ public final class Workload implements AutoCloseable {
     private final SortedMap<String, CounterWatch> watches = new TreeMap<>();
     private final List<Future<Void>> watchClients = new ArrayList<>();
 
-    private Workload(String namespace, String name) {
+    /** The writers' connections, by counter. */
+    private final SortedMap<String, CounterClient> writers = new TreeMap<>();
+
+    /**
+     * One finished request.
+     *
+     * @param client the name of its writer or reader
+     * @param balanced whether it went through the balancer
+     * @param outcome {@code REFUSED} for a read that failed
+     */
+    public record Request(
+            String client,
+            boolean balanced,
+            boolean write,
+            long startNanos,
+            long endNanos,
+            Outcome outcome) {}
+
+    private Workload(String namespace, String name, Consumer<Request> listener) {
         this.namespace = namespace;
         this.name = name;
+        this.listener = listener;
     }
 
     /**
-     * Makes the counters and starts the clients.
+     * Creates the counters and starts the clients.
      *
      * @param namespace must exist
      * @param name begins the counters' names, so that a namespace may have several workloads
      */
     public static Workload start(Endpoints cluster, String namespace, String name)
             throws InterruptedException {
-        var workload = new Workload(namespace, name);
+        return new Workload(namespace, name, _ -> {}).start(cluster, false);
+    }
+
+    /**
+     * As {@link #start}, and each server also gets a writer with a counter of its own.
+     *
+     * @param listener called by each client's thread
+     */
+    public static Workload startOnEveryServer(
+            Endpoints cluster, String namespace, String name, Consumer<Request> listener)
+            throws InterruptedException {
+        return new Workload(namespace, name, listener).start(cluster, true);
+    }
+
+    private Workload start(Endpoints cluster, boolean directWriters) throws InterruptedException {
+        try {
+            startClients(cluster, directWriters);
+            return this;
+        } catch (InterruptedException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private void startClients(Endpoints cluster, boolean directWriters)
+            throws InterruptedException {
         SSLContext tls = cluster.tls();
-        URI balancer = cluster.balancer();
-        var writers = new ArrayList<Client>();
-        for (String counter : workload.counters()) {
-            var client = workload.connect(balancer, tls);
-            String version = CounterClient.version(client.create(counter));
-            long now = System.nanoTime();
-            workload.reads.put(counter, new CopyOnWriteArrayList<>());
-            var written = new CopyOnWriteArrayList<Write>();
-            written.add(new Write(0, now, now, Outcome.ACKNOWLEDGED));
-            workload.writes.put(counter, written);
-            writers.add(() -> workload.write(client, counter, version));
+        var writing = new ArrayList<Client>();
+        for (int i = 0; i < COUNTERS; i++) {
+            writing.add(addCounter(connect(cluster.balancer(), tls), true));
         }
-        workload.startWatch("balancer", workload.connect(balancer, tls));
-        for (String server : cluster.servers().keySet()) {
-            workload.startWatch(server, workload.connect(cluster.servers().get(server), tls));
+        cluster.servers().forEach((server, address) -> servers.put(server, connect(address, tls)));
+        if (directWriters) {
+            for (CounterClient client : servers.values()) {
+                writing.add(addCounter(client, false));
+            }
         }
-        for (Client writer : writers) {
-            workload.clients.add(workload.run(writer));
+        startWatch("balancer", connect(cluster.balancer(), tls));
+        for (var server : cluster.servers().entrySet()) {
+            startWatch(server.getKey(), connect(server.getValue(), tls));
         }
+        writing.forEach(writer -> clients.add(run(writer)));
         for (int i = 1; i <= BALANCED_READERS; i++) {
-            workload.startReader("reader-" + i, workload.connect(balancer, tls));
+            startReader("reader-" + i, connect(cluster.balancer(), tls), true);
         }
-        for (String server : cluster.servers().keySet()) {
-            var client = workload.connect(cluster.servers().get(server), tls);
-            workload.servers.put(server, client);
-            workload.startReader(server, client);
-        }
-        return workload;
+        servers.forEach((server, client) -> startReader(server, client, false));
+    }
+
+    /** Creates a counter and returns its writer. */
+    private Client addCounter(CounterClient client, boolean balanced) throws InterruptedException {
+        String counter = name + "-counter-" + (writers.size() + 1);
+        String version = CounterClient.version(client.create(counter));
+        long now = System.nanoTime();
+        reads.put(counter, new CopyOnWriteArrayList<>());
+        writes.put(
+                counter,
+                new CopyOnWriteArrayList<>(List.of(new Write(0, now, now, Outcome.ACKNOWLEDGED))));
+        writers.put(counter, client);
+        return () -> write(client, counter, version, balanced);
+    }
+
+    /** The value of a ConfigMap that is a counter. */
+    public static Optional<Long> findValue(ConfigMap map) {
+        return Optional.of(map).filter(CounterClient::isCounter).map(CounterClient::number);
     }
 
     private List<String> counters() {
-        var names = new ArrayList<String>();
-        for (int i = 1; i <= COUNTERS; i++) {
-            names.add(name + "-counter-" + i);
-        }
-        return names;
+        return List.copyOf(writers.keySet());
+    }
+
+    /** The connection of a writer that goes through the balancer. */
+    public ApiClient balancedWriter(RandomGenerator random) {
+        return writers.get(name + "-counter-" + (1 + random.nextInt(COUNTERS))).api();
     }
 
     private CounterClient connect(URI server, SSLContext tls) {
@@ -112,16 +171,22 @@ public final class Workload implements AutoCloseable {
         return client;
     }
 
-    private void startReader(String name, CounterClient client) {
-        clients.add(
-                run(
-                        () -> {
-                            while (goesOn()) {
-                                for (String counter : counters()) {
-                                    client.read(name, counter).ifPresent(reads.get(counter)::add);
-                                }
-                            }
-                        }));
+    private void startReader(String name, CounterClient client, boolean balanced) {
+        clients.add(run(() -> read(name, client, balanced)));
+    }
+
+    /** Reads the counters in turn, three at a time. */
+    private void read(String name, CounterClient client, boolean balanced)
+            throws InterruptedException {
+        List<String> counters = counters();
+        for (int turn = 0; turn % COUNTERS != 0 || goesOn(); turn++) {
+            String counter = counters.get(turn % counters.size());
+            long start = System.nanoTime();
+            Optional<Read> read = client.read(name, counter);
+            read.ifPresent(reads.get(counter)::add);
+            var outcome = read.isPresent() ? Outcome.ACKNOWLEDGED : Outcome.REFUSED;
+            listener.accept(new Request(name, balanced, false, start, System.nanoTime(), outcome));
+        }
     }
 
     private void startWatch(String name, CounterClient client) throws InterruptedException {
@@ -147,7 +212,7 @@ public final class Workload implements AutoCloseable {
         return !stopped.await(PACE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void write(CounterClient client, String counter, String firstVersion)
+    private void write(CounterClient client, String counter, String firstVersion, boolean balanced)
             throws InterruptedException {
         String version = firstVersion;
         for (long value = 1; goesOn(); value++) {
@@ -156,7 +221,16 @@ public final class Workload implements AutoCloseable {
             }
             if (!version.isEmpty()) {
                 var written = client.write(counter, version, value);
-                writes.get(counter).add(written.write());
+                Write write = written.write();
+                writes.get(counter).add(write);
+                listener.accept(
+                        new Request(
+                                counter,
+                                balanced,
+                                true,
+                                write.startNanos(),
+                                write.endNanos(),
+                                write.outcome()));
                 version = written.version();
             }
         }
@@ -208,7 +282,10 @@ public final class Workload implements AutoCloseable {
                 .toList();
     }
 
-    private void requireAllAtWork() {
+    /**
+     * @throws AssertionError if a client met something that is no outage
+     */
+    public void requireAllAtWork() {
         clients.stream()
                 .filter(client -> client.state() == Future.State.FAILED)
                 .findFirst()

@@ -26,6 +26,15 @@ public record WorkloadVerdict(
         var found = new ArrayList<String>();
         for (RegisterHistory history : histories) {
             found.addAll(history.violations());
+        }
+        found.addAll(finalViolations());
+        return found;
+    }
+
+    /** The part of {@link #violations} that concerns the servers' final values. */
+    public List<String> finalViolations() {
+        var found = new ArrayList<String>();
+        for (RegisterHistory history : histories) {
             held.forEach((server, values) -> checkEnd(history, server, values, found));
         }
         return found;

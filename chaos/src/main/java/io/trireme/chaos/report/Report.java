@@ -11,6 +11,11 @@ import java.nio.file.Path;
 public final class Report {
     private Report() {}
 
+    /** Masks credentials and spells out control characters, as the reports do. */
+    public static String clean(String text) {
+        return Text.clean(text);
+    }
+
     /**
      * Writes {@code index.html}, {@code report.json} and {@code junit.xml} into a directory, which
      * is created if necessary. Earlier files of these names are replaced.

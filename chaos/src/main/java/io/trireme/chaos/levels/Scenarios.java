@@ -1,0 +1,27 @@
+package io.trireme.chaos.levels;
+
+import io.trireme.chaos.scenario.Loss;
+import io.trireme.chaos.scenario.Scenario;
+import io.trireme.chaos.target.Role;
+
+import java.util.List;
+
+/** The catalogue of scenarios. */
+public final class Scenarios {
+    private Scenarios() {}
+
+    /** In the order in which they run, the lowest level first. */
+    public static List<Scenario> all() {
+        return List.of(
+                new Restart(),
+                new Restore(),
+                new LeaderLoss(Role.STORE, Loss.PROCESS),
+                new LeaderLoss(Role.STORE, Loss.SILENCE),
+                new ApiServerLoss(Loss.PROCESS),
+                new ApiServerLoss(Loss.SILENCE),
+                new LeaderLoss(Role.CONTROLLERS, Loss.PROCESS),
+                new LeaderLoss(Role.CONTROLLERS, Loss.SILENCE),
+                new LeaderLoss(Role.SCHEDULER, Loss.PROCESS),
+                new LeaderLoss(Role.SCHEDULER, Loss.SILENCE));
+    }
+}

@@ -1,0 +1,225 @@
+package io.trireme.chaos.run;
+
+import io.trireme.chaos.report.Report;
+import io.trireme.chaos.report.RunResult;
+import io.trireme.chaos.report.ScenarioResult;
+import io.trireme.chaos.report.Verdict;
+import io.trireme.chaos.scenario.Scenario;
+import io.trireme.chaos.scenario.ScenarioRun;
+import io.trireme.chaos.scenario.Session;
+import io.trireme.chaos.scenario.Waiting;
+import io.trireme.chaos.target.Cleanup;
+import io.trireme.chaos.target.ClusterApi;
+import io.trireme.chaos.target.Launcher;
+import io.trireme.chaos.target.LocalTarget;
+import io.trireme.chaos.target.NotRunException;
+import io.trireme.chaos.target.Target;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+
+/** One {@code trireme chaos run}. */
+public final class ChaosRun {
+    private static final Duration WHOLE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
+
+    private final Options options;
+    private final Progress progress;
+    private final Cleanup cleanup = new Cleanup();
+
+    // The scenarios' thread owns these fields until it has ended.
+    private final List<ScenarioResult> results = new ArrayList<>();
+    private String targetDescription = "no cluster";
+    private String stopReason = "the run ended early";
+    private boolean complete = true;
+
+    /**
+     * @param command the shell command that repeats the run
+     * @param report the directory for the report
+     */
+    public record Options(
+            Selection selection,
+            long seed,
+            Launcher launcher,
+            String command,
+            Optional<Path> report) {}
+
+    /** Starts or finds the cluster to test. */
+    public interface TargetSource {
+        Target open(Cleanup cleanup) throws IOException;
+    }
+
+    public ChaosRun(Options options, Progress progress) {
+        this.options = options;
+        this.progress = progress;
+    }
+
+    /** Runs the scenarios, undoes everything, and returns the exit code. */
+    public int execute(TargetSource source) throws InterruptedException {
+        Instant started = Instant.now();
+        long startNanos = System.nanoTime();
+        Thread worker = Thread.ofPlatform().name("scenarios").unstarted(() -> work(source));
+        var finished = new CompletableFuture<Boolean>();
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(() -> stop(worker, finished), "chaos-signal"));
+        try {
+            worker.start();
+            worker.join();
+            cleanUp();
+            return conclude(started, Duration.ofNanos(System.nanoTime() - startNanos));
+        } finally {
+            finished.complete(true);
+        }
+    }
+
+    /** Keeps the JVM alive after SIGINT, SIGTERM or SIGHUP until the cleanup is done. */
+    private void stop(Thread worker, CompletableFuture<Boolean> finished) {
+        if (!finished.isDone()) {
+            progress.timed("interrupted; healing before the exit");
+            worker.interrupt();
+            finished.join();
+        }
+    }
+
+    private void work(TargetSource source) {
+        try {
+            Target target = source.open(cleanup);
+            targetDescription = target.description();
+            progress.timed(targetDescription + "; seed " + options.seed());
+            runScenarios(target);
+            return;
+        } catch (InterruptedException _) {
+            stopReason = "the run was interrupted";
+        } catch (NotRunException e) {
+            stopReason = e.getMessage();
+        } catch (IOException | RuntimeException e) {
+            stopReason = e.toString();
+        }
+        progress.timed("stopped: " + stopReason);
+    }
+
+    private void runScenarios(Target target) throws IOException, InterruptedException {
+        var cluster = new ClusterApi(target.endpoints());
+        cleanup.add("close the connections", cluster::close);
+        requireWhole(cluster);
+        var session =
+                new Session(
+                        target,
+                        cluster,
+                        options.launcher(),
+                        cleanup,
+                        RunNamespace.create(target, cluster, cleanup),
+                        options.seed(),
+                        RECOVERY_TIMEOUT,
+                        line -> progress.timed("  " + line));
+        for (Scenario scenario : options.selection().reported()) {
+            results.add(run(session, scenario));
+            keepLogs(target);
+        }
+    }
+
+    private ScenarioResult run(Session session, Scenario scenario) throws InterruptedException {
+        if (!options.selection().includes(scenario)) {
+            return notRun(scenario, scenario.name() + " was not selected");
+        }
+        Optional<String> needs = Selection.needs(scenario, session.target());
+        ScenarioResult result;
+        if (needs.isPresent()) {
+            complete &= options.selection().names().isEmpty();
+            result = notRun(scenario, "it needs " + needs.get());
+        } else {
+            requireWhole(session.cluster());
+            progress.timed(
+                    "%s (level %d): %s"
+                            .formatted(scenario.name(), scenario.level(), scenario.description()));
+            result = ScenarioRun.run(session, scenario);
+            complete &= result.verdict() != Verdict.NOT_RUN;
+        }
+        progress.timed(
+                scenario.name()
+                        + switch (result.verdict()) {
+                            case PASSED -> " passed";
+                            case FAILED -> " FAILED: " + result.reason();
+                            case NOT_RUN -> " not run: " + result.reason();
+                        });
+        return result;
+    }
+
+    /** A fault on top of another could cost the cluster its quorum. */
+    private static void requireWhole(ClusterApi cluster) throws InterruptedException {
+        Optional<String> problem = Waiting.until(WHOLE_TIMEOUT, cluster::findProblem);
+        if (problem.isPresent()) {
+            throw new NotRunException("the cluster is not whole: " + problem.get());
+        }
+    }
+
+    /** The logs of a throw-away cluster would be deleted with it. */
+    private void keepLogs(Target target) throws IOException {
+        if (results.getLast().verdict() == Verdict.FAILED
+                && options.report().isPresent()
+                && target instanceof LocalTarget local
+                && local.disposable()) {
+            local.copyLogs(options.report().get().resolve("logs"));
+        }
+    }
+
+    private void cleanUp() throws InterruptedException {
+        if (!cleanup.pending().isEmpty()) {
+            progress.timed("cleaning up");
+        }
+        for (String failure : cleanup.runAll()) {
+            complete = false;
+            progress.line("WARNING: " + failure + "; do it by hand");
+        }
+    }
+
+    private int conclude(Instant started, Duration duration) {
+        List<Scenario> reported = options.selection().reported();
+        for (Scenario scenario : reported.subList(results.size(), reported.size())) {
+            complete &= !options.selection().includes(scenario);
+            results.add(notRun(scenario, stopReason));
+        }
+        var result =
+                new RunResult(
+                        options.seed(),
+                        targetDescription,
+                        options.command(),
+                        started,
+                        duration,
+                        results);
+        progress.line("");
+        progress.line(
+                "%d passed, %d failed, %d not run. To repeat: %s"
+                        .formatted(
+                                result.count(Verdict.PASSED),
+                                result.count(Verdict.FAILED),
+                                result.count(Verdict.NOT_RUN),
+                                options.command()));
+        options.report().ifPresent(directory -> write(result, directory));
+        progress.line(result.conclusion() + ".");
+        result.nextLevel().ifPresent(progress::line);
+        return ExitCode.of(result.verdict(), complete);
+    }
+
+    private void write(RunResult result, Path directory) {
+        try {
+            Report.write(result, directory);
+            progress.line("Report: " + directory.toAbsolutePath().resolve("index.html"));
+        } catch (IOException e) {
+            complete = false;
+            progress.line("WARNING: cannot write the report: " + e);
+        }
+    }
+
+    private static ScenarioResult notRun(Scenario scenario, String reason) {
+        return ScenarioResult.notRun(
+                scenario.name(), OptionalInt.of(scenario.level()), scenario.description(), reason);
+    }
+}

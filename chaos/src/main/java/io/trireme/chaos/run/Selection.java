@@ -1,0 +1,93 @@
+package io.trireme.chaos.run;
+
+import io.trireme.chaos.levels.Scenarios;
+import io.trireme.chaos.scenario.Scenario;
+import io.trireme.chaos.target.Action;
+import io.trireme.chaos.target.CommandTarget;
+import io.trireme.chaos.target.Target;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The scenarios of a run.
+ *
+ * @param names those on the command line; empty for all that apply
+ */
+public record Selection(List<Scenario> catalogue, List<String> names) {
+    /**
+     * @throws IllegalArgumentException if a name is unknown
+     */
+    public Selection {
+        catalogue = List.copyOf(catalogue);
+        names = List.copyOf(names);
+        List<String> known = catalogue.stream().map(Scenario::name).toList();
+        for (String name : names) {
+            if (!known.contains(name)) {
+                throw new IllegalArgumentException(
+                        "there is no scenario \"%s\", only: %s"
+                                .formatted(name, String.join(", ", known)));
+            }
+        }
+    }
+
+    public static Selection of(List<String> names) {
+        return new Selection(Scenarios.all(), names);
+    }
+
+    boolean includes(Scenario scenario) {
+        return names.isEmpty() || names.contains(scenario.name());
+    }
+
+    /** The selected scenarios and the others of their levels, without which none is proven. */
+    List<Scenario> reported() {
+        List<Integer> levels =
+                catalogue.stream().filter(this::includes).map(Scenario::level).toList();
+        return catalogue.stream().filter(scenario -> levels.contains(scenario.level())).toList();
+    }
+
+    /** What a target lacks for a scenario. */
+    static Optional<String> needs(Scenario scenario, Target target) {
+        return scenario.needs(target)
+                .or(
+                        () ->
+                                scenario.actions().stream()
+                                        .flatMap(action -> target.needs(action).stream())
+                                        .findFirst());
+    }
+
+    /** What a run would do to a user's machines, line by line. */
+    public List<String> plan(CommandTarget target) {
+        var lines = new ArrayList<>(List.of("Target: " + target.description(), "", "Scenarios:"));
+        var actions = EnumSet.noneOf(Action.class);
+        for (Scenario scenario : catalogue.stream().filter(this::includes).toList()) {
+            Optional<String> needs = needs(scenario, target);
+            String text =
+                    needs.map(what -> "(not run: needs " + what + ")")
+                            .orElse(scenario.description());
+            lines.add("  %-20s %s".formatted(scenario.name(), text));
+            if (needs.isEmpty()) {
+                actions.addAll(scenario.actions());
+            }
+        }
+        lines.addAll(List.of("", "Commands, for one machine at a time:"));
+        for (Action action : actions) {
+            var servers = new LinkedHashMap<String, List<String>>();
+            for (String server : target.servers()) {
+                servers.computeIfAbsent(target.script(action, server), _ -> new ArrayList<>())
+                        .add(server);
+            }
+            servers.forEach(
+                    (script, names) -> {
+                        lines.add("  " + action.key() + " (" + String.join(", ", names) + ")");
+                        script.lines().forEach(line -> lines.add("      " + line));
+                    });
+        }
+        lines.addAll(
+                List.of("", "The workload gets a new namespace, which is deleted afterwards."));
+        return lines;
+    }
+}
