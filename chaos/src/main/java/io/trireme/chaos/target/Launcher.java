@@ -1,0 +1,39 @@
+package io.trireme.chaos.target;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The {@code trireme} script of a checkout or a package. */
+public record Launcher(Path script) {
+    /** Several JVMs that start at once on a busy machine take longer than the default. */
+    static final String WAIT = "--wait=300";
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(6);
+
+    public Launcher {
+        script = script.toAbsolutePath();
+    }
+
+    /**
+     * Runs a command on a local cluster.
+     *
+     * @param command such as {@code store member add}
+     * @throws NotRunException if it cannot be started or times out
+     */
+    public Command.Exit run(Path cluster, String command, String... options) {
+        var arguments = new ArrayList<>(List.of(script.toString()));
+        arguments.addAll(List.of(command.split(" ")));
+        arguments.add("--dir=" + cluster.toAbsolutePath());
+        arguments.addAll(List.of(options));
+        return new Command(
+                        "trireme " + command,
+                        arguments,
+                        Map.of("TRIREME_NO_BUILD", "1"),
+                        Path.of("").toAbsolutePath(),
+                        TIMEOUT)
+                .run();
+    }
+}

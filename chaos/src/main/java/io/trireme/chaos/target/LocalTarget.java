@@ -1,0 +1,225 @@
+package io.trireme.chaos.target;
+
+import io.trireme.chaos.history.Endpoints;
+import io.trireme.client.tls.TlsContexts;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A cluster of {@code trireme up}. Silence is SIGSTOP, which needs no root. With real nodes, the
+ * n-th server and the n-th node count as one machine.
+ */
+public final class LocalTarget implements Target {
+    static final String LAYOUT = "cluster.json";
+
+    private static final Duration PROMOTION_TIMEOUT = Duration.ofMinutes(2);
+
+    private final Launcher launcher;
+    private final Path directory;
+    private final boolean disposable;
+    private final Endpoints endpoints;
+    private final List<String> realNodes;
+    private final LocalProcesses processes;
+
+    private LocalTarget(Launcher launcher, Path directory, boolean disposable, JsonNode layout)
+            throws IOException {
+        this.launcher = launcher;
+        this.directory = directory;
+        this.disposable = disposable;
+        this.processes = new LocalProcesses(directory);
+        var servers = new TreeMap<String, URI>();
+        for (JsonNode server : layout.required("servers")) {
+            servers.put(
+                    server.required("name").asString(),
+                    URI.create("https://" + server.required("api").asString()));
+        }
+        Path pki = directory.resolve("pki");
+        this.endpoints =
+                new Endpoints(
+                        URI.create("https://" + layout.required("balancer").asString()),
+                        servers,
+                        TlsContexts.mutual(
+                                Files.readAllBytes(pki.resolve("ca.crt")),
+                                Files.readAllBytes(pki.resolve("admin.crt")),
+                                Files.readAllBytes(pki.resolve("admin.key"))));
+        this.realNodes =
+                layout.path("runtime").asString("").equals("containerd")
+                        ? layout.required("nodes").valueStream().map(JsonNode::asString).toList()
+                        : List.of();
+    }
+
+    /** A user's cluster. */
+    public static LocalTarget open(Launcher launcher, Path directory) throws IOException {
+        return open(launcher, directory, false);
+    }
+
+    static LocalTarget open(Launcher launcher, Path directory, boolean disposable)
+            throws IOException {
+        Path absolute = directory.toAbsolutePath().normalize();
+        Path file = absolute.resolve(LAYOUT);
+        if (Files.notExists(file)) {
+            throw new NotRunException(
+                    "there is no cluster in " + absolute + "; start one with `trireme up --dir`");
+        }
+        try {
+            JsonNode layout = JsonMapper.shared().readTree(Files.readString(file));
+            return new LocalTarget(launcher, absolute, disposable, layout);
+        } catch (JacksonException e) {
+            throw new NotRunException(file + " cannot be read: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    /**
+     * Starts a cluster that the cleanup deletes.
+     *
+     * @param realNodes whether each server gets a node that runs containers, which needs root
+     */
+    public static LocalTarget throwAway(
+            Launcher launcher, int servers, boolean realNodes, Cleanup cleanup) throws IOException {
+        var scratch = ScratchCluster.create(launcher, cleanup);
+        var options = new ArrayList<>(List.of("--servers=" + servers, "--port=0"));
+        options.addAll(
+                realNodes
+                        ? List.of(
+                                "--runtime=containerd",
+                                "--nodes=" + servers,
+                                "--set=node-failover=fast")
+                        : List.of("--nodes=0"));
+        scratch.up(options.toArray(String[]::new)).requireSuccess();
+        return scratch.target();
+    }
+
+    @Override
+    public String description() {
+        int servers = servers().size();
+        return (disposable ? "throw-away cluster" : "local cluster in " + directory)
+                + (servers == 1 ? ", 1 server" : ", " + servers + " servers")
+                + (realNodes.isEmpty() ? "" : ", real nodes");
+    }
+
+    @Override
+    public Endpoints endpoints() {
+        return endpoints;
+    }
+
+    @Override
+    public boolean disposable() {
+        return disposable;
+    }
+
+    @Override
+    public Optional<String> findNode(String server) {
+        return realNodes.stream().skip(servers().indexOf(server)).findFirst();
+    }
+
+    @Override
+    public Optional<String> needs(Action action) {
+        boolean machine = action == Action.KILL_MACHINE || action == Action.START_MACHINE;
+        if (machine && realNodes.size() < servers().size()) {
+            return Optional.of("a real node for each server (--runtime containerd, as root)");
+        }
+        if (action == Action.REPLACE_MEMBER && servers().size() < 3) {
+            return Optional.of("three servers");
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public void perform(Action action, String server) {
+        switch (action) {
+            case KILL -> processes.end("KILL", server);
+            case START -> {
+                if (processes.find(server).isEmpty()) {
+                    up();
+                }
+            }
+            case PARTITION -> processes.signal("STOP", server);
+            case HEAL -> {
+                if (processes.find(server).isPresent()) {
+                    processes.signal("CONT", server);
+                }
+            }
+            // The death of a node's init ends every process in its PID namespace.
+            case KILL_MACHINE -> processes.end("KILL", server, findNode(server).orElseThrow());
+            case START_MACHINE -> up();
+            case RESTART -> {
+                processes.end("TERM", server);
+                up();
+            }
+            case RENEW_CERTIFICATES -> launcher.run(directory, "certificates renew", config(server)).requireSuccess();
+            case REPLACE_MEMBER -> replaceMember(server);
+            case BACKUP -> throw new IllegalArgumentException("a backup needs a file");
+        }
+    }
+
+    /** Starts every process that is not running. */
+    private void up() {
+        launcher.run(directory, "up", Launcher.WAIT).requireSuccess();
+    }
+
+    private String config(String server) {
+        return "--config=" + directory.resolve(server).resolve("server.yaml");
+    }
+
+    /** The old data stays until the new member votes. */
+    private void replaceMember(String server) {
+        Path data = directory.resolve(server).resolve("data");
+        try {
+            launcher.run(directory, "store member remove", server).requireSuccess();
+            processes.awaitExit(server);
+            Path aside = Files.createTempDirectory(data.getParent(), "data-replaced-");
+            Files.move(data, aside.resolve("data"));
+            launcher.run(directory, "up", "--join=" + server, Launcher.WAIT).requireSuccess();
+            launcher.run(directory, "store member add", server).requireSuccess();
+            promote(server);
+            ScratchCluster.deleteTree(aside);
+        } catch (IOException e) {
+            throw new NotRunException("cannot replace " + data + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** A promotion is rejected until the learner has caught up. */
+    private void promote(String server) {
+        long start = System.nanoTime();
+        Command.Exit exit;
+        do {
+            exit = launcher.run(directory, "store member promote", server);
+        } while (exit.code() != 0 && System.nanoTime() - start < PROMOTION_TIMEOUT.toNanos());
+        exit.requireSuccess();
+    }
+
+    @Override
+    public void backUp(String server, Path file) {
+        // Without --config, the command would leave a copy of the encryption key beside the cluster.
+        launcher.run(directory, "store backup", config(server), file.toString()).requireSuccess();
+    }
+
+    @Override
+    public Optional<Path> findEncryptionKey() {
+        return Optional.of(directory.resolve("pki/encryption.key")).filter(Files::exists);
+    }
+
+    /** Copies the servers' logs into a directory. */
+    public void copyLogs(Path target) throws IOException {
+        Files.createDirectories(target);
+        for (String server : servers()) {
+            Files.copy(
+                    directory.resolve("logs").resolve(server + ".log"),
+                    target.resolve(server + ".log"),
+                    StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.trireme.chaos.target;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** A private temporary directory for a local cluster. The cleanup stops and deletes both. */
+public final class ScratchCluster {
+    private final Launcher launcher;
+    private final Path root;
+
+    private ScratchCluster(Launcher launcher, Path root) {
+        this.launcher = launcher;
+        this.root = root;
+    }
+
+    public static ScratchCluster create(Launcher launcher, Cleanup cleanup) throws IOException {
+        var scratch = new ScratchCluster(launcher, Files.createTempDirectory("trireme-chaos-"));
+        cleanup.add("delete the cluster in " + scratch.directory(), scratch::delete);
+        return scratch;
+    }
+
+    /** A path beside the cluster's directory, which is deleted with it. */
+    public Path file(String name) {
+        return root.resolve(name);
+    }
+
+    private Path directory() {
+        return root.resolve("cluster");
+    }
+
+    /** Runs a command of the launcher on this cluster. */
+    public Command.Exit trireme(String command, String... options) {
+        return launcher.run(directory(), command, options);
+    }
+
+    /** Starts the cluster and waits until it is ready. */
+    public Command.Exit up(String... options) {
+        var all = new ArrayList<>(List.of(options));
+        all.add(Launcher.WAIT);
+        return trireme("up", all.toArray(String[]::new));
+    }
+
+    /** The cluster as a target, once it is up. */
+    public LocalTarget target() throws IOException {
+        return LocalTarget.open(launcher, directory(), true);
+    }
+
+    private void delete() throws IOException {
+        if (Files.exists(directory().resolve(LocalTarget.LAYOUT))) {
+            trireme("down", "--delete").requireSuccess();
+        }
+        deleteTree(root);
+    }
+
+    static void deleteTree(Path directory) throws IOException {
+        try (var files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

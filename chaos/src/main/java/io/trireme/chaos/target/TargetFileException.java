@@ -1,0 +1,8 @@
+package io.trireme.chaos.target;
+
+/** A mistake in a target file. The message names the file and the key. */
+public final class TargetFileException extends RuntimeException {
+    TargetFileException(String message) {
+        super(message);
+    }
+}
