@@ -28,6 +28,9 @@ import java.util.concurrent.TimeoutException;
 public final class EntryDelivery {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** An attempt that has waited this long starts to check for another leader. */
+    private static final long LEADER_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private static final String LAGS = "this member does not hold the entry yet";
 
     private final LeaderChannel channel;
@@ -161,12 +164,15 @@ public final class EntryDelivery {
         }
     }
 
-    /** Waits beyond the timeout of a small entry only while the leader stays the same. */
+    /**
+     * Waits until another leader is known, since a silent one never responds. Beyond the timeout of
+     * a small entry it waits only while this leader is known.
+     */
     private RaftClientReply await(
             RaftPeerId leader, CompletableFuture<RaftClientReply> answer, long limitNanos)
             throws InterruptedException, ExecutionException {
-        long deadline = System.nanoTime() + limitNanos;
-        long wait = Math.min(limitNanos, attemptNanos);
+        long start = System.nanoTime();
+        long wait = Math.min(limitNanos, LEADER_CHECK_NANOS);
         while (true) {
             try {
                 // A copy: the channel goes on to wait for the answer.
@@ -175,8 +181,9 @@ public final class EntryDelivery {
                 if (answer.isDone()) {
                     return answer.get();
                 }
-                wait = Math.min(deadline - System.nanoTime(), RETRY_NANOS);
-                if (wait <= 0 || !leader(true).equals(Optional.of(leader))) {
+                long waited = System.nanoTime() - start;
+                wait = Math.min(limitNanos - waited, RETRY_NANOS);
+                if (wait <= 0 || !leader(true).map(leader::equals).orElse(waited < attemptNanos)) {
                     throw e;
                 }
             }

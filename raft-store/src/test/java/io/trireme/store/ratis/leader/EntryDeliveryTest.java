@@ -157,32 +157,47 @@ final class EntryDeliveryTest {
     /** The whole call is shorter than one attempt for an entry of this size. */
     @Test
     void aLargeEntryGoesToANewLeaderWithoutWaitingForTheSilentOne() throws Exception {
+        assertEquals(
+                List.of(ScriptedLeader.OUTCOME),
+                deliverLarge(silentLeaderWithSuccessor(), Duration.ofSeconds(8)));
+    }
+
+    @Test
+    void aSmallEntryGoesToANewLeaderBeforeItsAttemptTimesOut() throws Exception {
+        var timeouts = new StoreTimeouts(SHORT, LONG, LONG, LONG, LONG);
+        var delivery =
+                new EntryDelivery(
+                        silentLeaderWithSuccessor(), (_, _, _) -> Optional.empty(), timeouts);
+
+        assertEquals(
+                List.of(ScriptedLeader.OUTCOME),
+                delivery.deliver(ENTRY, System.nanoTime() + LONG.toNanos()));
+    }
+
+    private static LeaderChannel silentLeaderWithSuccessor() {
         var successor = RaftPeerId.valueOf("b");
-        var channel =
-                new LeaderChannel() {
-                    private final LeaderSignal signal = new LeaderSignal();
-                    private RaftPeerId leader = LEADER;
+        return new LeaderChannel() {
+            private final LeaderSignal signal = new LeaderSignal();
+            private RaftPeerId leader = LEADER;
 
-                    @Override
-                    public LeaderSignal signal() {
-                        return signal;
-                    }
+            @Override
+            public LeaderSignal signal() {
+                return signal;
+            }
 
-                    @Override
-                    public Optional<RaftPeerId> leader() {
-                        return Optional.of(leader);
-                    }
+            @Override
+            public Optional<RaftPeerId> leader() {
+                return Optional.of(leader);
+            }
 
-                    @Override
-                    public CompletableFuture<RaftClientReply> write(RaftPeerId to, byte[] entry) {
-                        leader = successor;
-                        return to.equals(successor)
-                                ? completedFuture(ScriptedLeader.applied(ENTRY))
-                                : new CompletableFuture<>();
-                    }
-                };
-
-        assertEquals(List.of(ScriptedLeader.OUTCOME), deliverLarge(channel, Duration.ofSeconds(8)));
+            @Override
+            public CompletableFuture<RaftClientReply> write(RaftPeerId to, byte[] entry) {
+                leader = successor;
+                return to.equals(successor)
+                        ? completedFuture(ScriptedLeader.applied(ENTRY))
+                        : new CompletableFuture<>();
+            }
+        };
     }
 
     /** Delivers 4 MiB where an attempt for a small entry lasts 50 ms. */
