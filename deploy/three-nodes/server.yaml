@@ -158,7 +158,8 @@ etcd-bind: 127.0.0.1:2379
 # kubelet-preferred-address-types: [Hostname, InternalDNS, InternalIP, ExternalDNS, ExternalIP]
 
 # Leader election for the controller manager and the scheduler. A leader that cannot renew its Lease within
-# lease-renew-deadline stops; another server can take over after lease-duration.
+# lease-renew-deadline stops; another server can take over after lease-duration, or after a quarter of it (at
+# least 2s) if the leader's server does not respond at all.
 # lease-duration: 8s
 # lease-renew-deadline: 6s
 # lease-retry-period: 1s

@@ -236,6 +236,7 @@ public final class ControlPlane implements AutoCloseable {
                                                         config,
                                                         controllerConfig,
                                                         store.members(),
+                                                        store::ping,
                                                         user -> client(api, user)),
                                                 scheduler,
                                                 clock,

@@ -1,6 +1,7 @@
 package io.trireme.deploy;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -34,17 +35,31 @@ final class TcpForwarder implements AutoCloseable {
         silent = true;
     }
 
+    /** Closes the connections that have lost bytes, and forwards new ones. */
+    void resume() throws IOException {
+        silent = false;
+        closeConnections();
+    }
+
     private void accept() {
         try {
             while (true) {
-                Socket client = listener.accept();
-                var server = new Socket(target.getHost(), target.getPort());
-                sockets.addAll(List.of(client, server));
-                Thread.ofVirtual().start(() -> copy(client, server));
-                Thread.ofVirtual().start(() -> copy(server, client));
+                forward(listener.accept());
             }
         } catch (IOException _) {
             // Closed.
+        }
+    }
+
+    private void forward(Socket client) throws IOException {
+        try {
+            var server = new Socket(target.getHost(), target.getPort());
+            sockets.addAll(List.of(client, server));
+            Thread.ofVirtual().start(() -> copy(client, server));
+            Thread.ofVirtual().start(() -> copy(server, client));
+        } catch (ConnectException _) {
+            // The target does not listen yet.
+            client.close();
         }
     }
 
@@ -66,6 +81,10 @@ final class TcpForwarder implements AutoCloseable {
     /** Closes the port and all connections. */
     void kill() throws IOException {
         listener.close();
+        closeConnections();
+    }
+
+    private void closeConnections() throws IOException {
         for (Socket socket : sockets) {
             socket.close();
         }

@@ -6,27 +6,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Asks what is known of the other candidates, and waits for the end of whoever holds the lease now.
- * Should that fail, nothing is known. Used by the elector's thread only.
+ * Asks what is known of the other candidates, and waits for the present holder to exit or go
+ * silent. Should that fail, nothing is known. Used by the elector's thread only.
  */
 final class HolderWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HolderWatch.class);
 
     private final Rivals rivals;
     private final Consumer<String> ended;
+    private final Consumer<String> silent;
     private String followed = "";
-    private Optional<Thread> thread = Optional.empty();
+    private List<Thread> threads = List.of();
 
     /**
      * @param ended told of the identity whose process has ended, on another thread
+     * @param silent likewise, each time that the holder stops responding
      */
-    HolderWatch(Rivals rivals, Consumer<String> ended) {
+    HolderWatch(Rivals rivals, Consumer<String> ended, Consumer<String> silent) {
         this.rivals = requireNonNull(rivals, "rivals");
         this.ended = requireNonNull(ended, "ended");
+        this.silent = requireNonNull(silent, "silent");
     }
 
     /**
@@ -39,11 +42,10 @@ final class HolderWatch implements AutoCloseable {
         close();
         followed = identity;
         if (!identity.isEmpty()) {
-            thread =
-                    Optional.of(
-                            Thread.ofVirtual()
-                                    .name("holder-" + identity)
-                                    .start(() -> await(identity)));
+            threads =
+                    List.of(
+                            start("holder-", identity, this::reportEnd),
+                            start("holder-silence-", identity, this::reportSilences));
         }
     }
 
@@ -63,10 +65,29 @@ final class HolderWatch implements AutoCloseable {
         }
     }
 
-    private void await(String identity) {
+    private void reportEnd(String identity) throws InterruptedException {
+        rivals.awaitEnd(Leadership.holderName(identity));
+        ended.accept(identity);
+    }
+
+    private void reportSilences(String identity) throws InterruptedException {
+        while (!Thread.interrupted()) {
+            rivals.awaitSilence(Leadership.holderName(identity));
+            silent.accept(identity);
+        }
+    }
+
+    private interface Reporter {
+        void run(String identity) throws InterruptedException;
+    }
+
+    private static Thread start(String prefix, String identity, Reporter reporter) {
+        return Thread.ofVirtual().name(prefix + identity).start(() -> run(identity, reporter));
+    }
+
+    private static void run(String identity, Reporter reporter) {
         try {
-            rivals.awaitEnd(Leadership.holderName(identity));
-            ended.accept(identity);
+            reporter.run(identity);
         } catch (InterruptedException _) {
             // Another holds the lease, or nobody.
         } catch (RuntimeException e) {
@@ -79,8 +100,8 @@ final class HolderWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.ifPresent(Thread::interrupt);
-        thread = Optional.empty();
+        threads.forEach(Thread::interrupt);
+        threads = List.of();
         followed = "";
     }
 }

@@ -69,7 +69,7 @@ public final class LeaderElector implements AutoCloseable {
                         System.nanoTime());
         this.calls = new LeaseCalls(config, leases, election);
         this.watch = new LeaseWatch(config, leases, notices::seen);
-        this.holder = new HolderWatch(config.rivals(), notices::ended);
+        this.holder = new HolderWatch(config.rivals(), notices::ended, notices::silent);
         this.thread =
                 Thread.ofPlatform()
                         .daemon()

@@ -78,7 +78,7 @@ final class LeaseElection {
     LeaseElection(ElectionConfig config, Supplier<String> suffixes, long now) {
         this.config = requireNonNull(config, "config");
         this.suffixes = requireNonNull(suffixes, "suffixes");
-        this.observed = new ObservedLease(now);
+        this.observed = new ObservedLease(config.retryPeriod().multipliedBy(2), now);
         this.patience = new RequestBackoff(config.retryPeriod(), config.renewDeadline());
         this.nextAttemptAt = now;
         this.restUntil = now;
@@ -123,6 +123,7 @@ final class LeaseElection {
         var taken =
                 observed.lease()
                         .map(lease -> LeaseRecords.taken(lease, config, identity, wallTime))
+                        .map(lease -> LeaseRecords.withCause(lease, observed.takeoverCause()))
                         .orElseGet(() -> LeaseRecords.first(config, identity, wallTime));
         return new ElectionStep.Write(
                 taken, observed.lease().isEmpty(), now + patience.answerNanos());
@@ -249,6 +250,14 @@ final class LeaseElection {
     void ended(String holderIdentity, long now) {
         observed.end(holderIdentity, now);
         if (phase == Phase.FOLLOWING) {
+            nextAttemptAt = now;
+        }
+    }
+
+    /** The holder of this identity has stopped responding; see {@link Rivals#awaitSilence}. */
+    void silent(String holderIdentity, long now) {
+        if (phase == Phase.FOLLOWING) {
+            observed.silence(holderIdentity, now);
             nextAttemptAt = now;
         }
     }

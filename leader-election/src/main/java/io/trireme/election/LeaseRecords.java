@@ -33,6 +33,17 @@ final class LeaseRecords {
         return with(before, held(config, identity, now, transitions(before) + 1));
     }
 
+    /** Records why the holder took it early, or removes an earlier holder's cause. */
+    static Lease withCause(Lease taken, Optional<TakeoverCause> cause) {
+        var metadata = new LeaseBuilder(taken).editMetadata();
+        metadata.removeFromAnnotations(TakeoverCause.ANNOTATION);
+        cause.ifPresent(
+                one ->
+                        metadata.addToAnnotations(
+                                TakeoverCause.ANNOTATION, one.annotation(holder(taken))));
+        return metadata.endMetadata().build();
+    }
+
     private static LeaseSpec held(
             ElectionConfig config, String identity, Instant now, int transitions) {
         return new LeaseSpecBuilder()

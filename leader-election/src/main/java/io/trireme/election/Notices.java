@@ -15,6 +15,7 @@ final class Notices {
 
     private Optional<Sight> sight = Optional.empty();
     private Optional<String> ended = Optional.empty();
+    private Optional<String> silent = Optional.empty();
     private boolean resigning;
     private boolean closing;
 
@@ -26,6 +27,12 @@ final class Notices {
     /** The holder of this identity has ended. */
     synchronized void ended(String identity) {
         ended = Optional.of(identity);
+        notifyAll();
+    }
+
+    /** The holder of this identity has stopped responding. */
+    synchronized void silent(String identity) {
+        silent = Optional.of(identity);
         notifyAll();
     }
 
@@ -51,10 +58,13 @@ final class Notices {
             left = waitUntil - System.nanoTime();
         }
         long now = System.nanoTime();
+        // Before the sight, so that a renewal that arrived meanwhile cancels the report.
+        silent.ifPresent(identity -> election.silent(identity, now));
         sight.ifPresent(one -> election.seen(one.lease(), now));
         ended.ifPresent(identity -> election.ended(identity, now));
         sight = Optional.empty();
         ended = Optional.empty();
+        silent = Optional.empty();
         if (resigning) {
             election.resign();
             resigning = false;
@@ -66,6 +76,6 @@ final class Notices {
     }
 
     private boolean nothing() {
-        return sight.isEmpty() && ended.isEmpty() && !resigning && !closing;
+        return sight.isEmpty() && ended.isEmpty() && silent.isEmpty() && !resigning && !closing;
     }
 }

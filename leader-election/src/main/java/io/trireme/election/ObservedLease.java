@@ -2,6 +2,7 @@ package io.trireme.election;
 
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -10,6 +11,7 @@ import java.util.Optional;
  * of the candidate's own monotonic clock, never those that others wrote into the Lease.
  */
 final class ObservedLease {
+    private final long overdueNanos;
     private Optional<Lease> lease = Optional.empty();
     private long changedAt;
     private String lastHolder = "";
@@ -19,7 +21,14 @@ final class ObservedLease {
 
     private long endedAt;
 
-    ObservedLease(long now) {
+    /** When the present holder was reported silent; empty if it has written since. */
+    private Optional<Long> silentAt = Optional.empty();
+
+    /**
+     * @param overdue how long the Lease of a silent holder must have been unchanged
+     */
+    ObservedLease(Duration overdue, long now) {
+        this.overdueNanos = overdue.toNanos();
         this.changedAt = now;
     }
 
@@ -32,6 +41,7 @@ final class ObservedLease {
         boolean changed = !Objects.equals(lease.map(Lease::getSpec), seen.map(Lease::getSpec));
         if (changed) {
             changedAt = now;
+            silentAt = Optional.empty();
         }
         lease = seen;
         if (!holder().isEmpty()) {
@@ -46,14 +56,34 @@ final class ObservedLease {
         endedAt = now;
     }
 
+    /** The holder of this identity has stopped responding. */
+    void silence(String identity, long now) {
+        if (identity.equals(holder())) {
+            silentAt = Optional.of(now);
+        }
+    }
+
     /** From when on nobody holds it, if it does not change meanwhile. */
     long freeAt() {
         if (holder().isEmpty()) {
             return changedAt;
         }
-        return holder().equals(ended)
-                ? endedAt
-                : changedAt + LeaseRecords.duration(lease.orElseThrow()).toNanos();
+        if (holder().equals(ended)) {
+            return endedAt;
+        }
+        long unchangedNanos = LeaseRecords.duration(lease.orElseThrow()).toNanos();
+        if (silentAt.isPresent()) {
+            long reportedNanos = silentAt.get() - changedAt;
+            unchangedNanos = Math.min(unchangedNanos, Math.max(reportedNanos, overdueNanos));
+        }
+        return changedAt + unchangedNanos;
+    }
+
+    /** What was reported of the present holder. */
+    Optional<TakeoverCause> takeoverCause() {
+        return !holder().isEmpty() && holder().equals(ended)
+                ? Optional.of(TakeoverCause.EXITED)
+                : silentAt.map(_ -> TakeoverCause.SILENT);
     }
 
     /** Absent when the server said so, or before the first look. */

@@ -41,4 +41,18 @@ public interface Rivals {
      * @param holder the holder's name, without its term's suffix
      */
     void awaitEnd(String holder) throws InterruptedException;
+
+    /**
+     * Blocks until the holder has stopped responding, by default forever. The candidate then takes
+     * the lease once it has seen no renewal for two retry periods; a renewal cancels the report.
+     * The holder may still be at work, so implement this only if all of its writes are fenced.
+     *
+     * <p>It runs like {@link #awaitEnd}, and is called again after each report. It should not
+     * report the same silence twice.
+     *
+     * @param holder the holder's name, without its term's suffix
+     */
+    default void awaitSilence(String holder) throws InterruptedException {
+        new CountDownLatch(1).await();
+    }
 }

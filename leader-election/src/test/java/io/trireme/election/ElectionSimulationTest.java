@@ -174,20 +174,18 @@ class ElectionSimulationTest {
                 }
             }
 
-            /** The others hear that this one is gone, rightly or not. */
+            /** The others hear that this one is gone or silent, rightly or not. */
             private void takenForDead() {
                 String identity = election.observed().holder();
                 suspect = identity;
                 for (var other : candidates) {
                     if (other != this && Leadership.holderName(identity).equals(name)) {
                         long delay = random.nextLong(200 * MILLISECOND);
-                        at(
-                                delay,
-                                () ->
-                                        other.tell(
-                                                () ->
-                                                        other.election.ended(
-                                                                identity, other.clock())));
+                        Runnable report =
+                                random.nextBoolean()
+                                        ? () -> other.election.ended(identity, other.clock())
+                                        : () -> other.election.silent(identity, other.clock());
+                        at(delay, () -> other.tell(report));
                     }
                 }
             }

@@ -39,8 +39,7 @@ public final class Takeovers {
     private enum Loss {
         KILLED("`kill -9` of the controllers' leader", 1.0),
         STOPPED("planned stop (SIGTERM)", 0.3),
-        /** Its machine still answers for it, so nobody can know: a lease of 8 s is waited out. */
-        SILENT("leader silent (SIGSTOP)", 8.5);
+        SILENT("leader silent (SIGSTOP)", 3.0);
 
         private final String title;
         private final double goalSeconds;

@@ -89,10 +89,10 @@ final class FastFailoverIT {
                 cluster.pause(server);
             }
         }
-        // A new leader of the controllers starts to count when the old one's Lease has expired.
+        // A new leader of the controllers starts to count when it has taken the Lease.
         pass(
                 which.equals("controller-manager") && fault.equals("silent")
-                        ? OUTAGE.plusSeconds(8)
+                        ? OUTAGE.plusSeconds(3)
                         : OUTAGE);
         if (fault.equals("killed")) {
             cluster.restart();

@@ -16,9 +16,10 @@ import java.util.Optional;
 /**
  * What a candidate for a role knows of the other servers. A leader's process has ended when a
  * connection to its store member ended and the port refuses the next one: its machine answers, and
- * says that nobody listens. Silence proves nothing; nor does a refusal by itself, as a firewall
- * refuses too, and would have two servers take the role from each other for ever. A process of this
- * server's own name has ended for certain: its data folder, which only one can lock, is ours.
+ * says that nobody listens. A refusal by itself proves nothing, as a firewall refuses too, and
+ * would have two servers take the role from each other for ever. A process of this server's own
+ * name has ended for certain: its data folder, which only one can lock, is ours. A {@link
+ * SilenceWatch} detects a leader that may be alive but does not respond.
  */
 final class OtherServers implements Rivals {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
@@ -28,14 +29,16 @@ final class OtherServers implements Rivals {
     private final String self;
     private final RolePreference preference;
     private final Members members;
+    private final SilenceWatch silence;
 
     /**
      * @param self this server's name, by which members and holders of Leases are known too
      */
-    OtherServers(String self, RolePreference preference, Members members) {
+    OtherServers(String self, RolePreference preference, Members members, SilenceWatch silence) {
         this.self = requireNonNull(self, "self");
         this.preference = requireNonNull(preference, "preference");
         this.members = requireNonNull(members, "members");
+        this.silence = requireNonNull(silence, "silence");
     }
 
     @Override
@@ -63,6 +66,11 @@ final class OtherServers implements Rivals {
             }
             Thread.sleep(backoff.next());
         }
+    }
+
+    @Override
+    public void awaitSilence(String holder) throws InterruptedException {
+        silence.await(holder);
     }
 
     private enum Contact {

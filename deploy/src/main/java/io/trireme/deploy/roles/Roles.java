@@ -17,6 +17,7 @@ import io.trireme.store.Members;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -46,12 +47,14 @@ public final class Roles implements AutoCloseable {
      *
      * @param controllers all but the election
      * @param members of the store, whose names are the servers'
+     * @param ping completes when the named member responds
      * @param clients makes the client of a user
      */
     public record Parts(
             ServerConfig server,
             ControllerManagerConfig controllers,
             Members members,
+            Function<String, CompletableFuture<Void>> ping,
             Function<String, ApiClient> clients) {
         private ClusterKeys keys() {
             ClusterKeys keys = controllers.cluster().keys();
@@ -61,6 +64,8 @@ public final class Roles implements AutoCloseable {
         }
 
         private ElectionConfig election(RolePreference preference, String lease) {
+            var silence =
+                    new SilenceWatch(server.name(), server.leases().length(), members::all, ping);
             return new ElectionConfig(
                     ControllerManagerConfig.LEASE_NAMESPACE,
                     lease,
@@ -68,7 +73,7 @@ public final class Roles implements AutoCloseable {
                     server.leases().length(),
                     server.leases().renewDeadline(),
                     server.leases().retryPeriod(),
-                    new OtherServers(server.name(), preference, members));
+                    new OtherServers(server.name(), preference, members, silence));
         }
     }
 

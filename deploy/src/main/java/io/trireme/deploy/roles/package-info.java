@@ -1,8 +1,9 @@
 /**
  * The two leader-elected components of a server: the controller manager and the scheduler. Each has
- * its own election. This package tracks the other servers, so that a dead leader is replaced
- * immediately and the two leaders run on different servers (decision 0018). {@code RolePreference}
- * is pure, {@code OtherServers} opens one connection to each leader, and {@code LeaderRebalancer}
- * has a virtual thread.
+ * its own election. This package tracks the other servers, so that a dead or silent leader is
+ * replaced before its Lease expires (decisions 0018 and 0039) and the two leaders run on different
+ * servers. {@code RolePreference} and {@code SilenceDetector} are pure. {@code OtherServers} and
+ * {@code SilenceWatch} run on the elector's virtual threads, and {@code LeaderRebalancer} has its
+ * own.
  */
 package io.trireme.deploy.roles;

@@ -13,8 +13,10 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.random.RandomGenerator;
 
@@ -82,7 +84,10 @@ class OtherServersTest {
         var members =
                 new OneMember(
                         new Members.Member(server, "127.0.0.1:" + port, Optional.empty(), false));
-        var others = new OtherServers("s1", new RolePreference(0, 2), members);
+        var silence =
+                new SilenceWatch(
+                        "s1", Duration.ofSeconds(8), members::all, _ -> new CompletableFuture<>());
+        var others = new OtherServers("s1", new RolePreference(0, 2), members, silence);
         thread =
                 Thread.ofVirtual()
                         .start(

@@ -51,6 +51,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /** The Raft server of this process, and what it knows of the group. */
@@ -238,6 +239,11 @@ final class RaftMember implements AutoCloseable {
 
     Standings standings() {
         return standings;
+    }
+
+    /** Uses the call of linearizable reads, which every release serves. */
+    CompletableFuture<Void> ping(String id) {
+        return standings.ask(id).thenRun(() -> {});
     }
 
     StoreStatus status(

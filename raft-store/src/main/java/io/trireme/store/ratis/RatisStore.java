@@ -413,6 +413,15 @@ public final class RatisStore implements Store {
         return member.activities();
     }
 
+    /**
+     * Asks another member for a response that needs neither its disk nor a quorum; never blocks.
+     * The result fails if there is none within the timeout of one attempt. It is completed on a
+     * connection's thread, which must not be held up.
+     */
+    public CompletableFuture<Void> ping(String id) {
+        return member.ping(id);
+    }
+
     /** Returns this member's metrics; {@link #status} has the other values of etcd's metrics. */
     public StoreMetrics metrics() {
         return metrics;
