@@ -1,6 +1,6 @@
 package io.trireme.apiserver;
 
-/** Answers requests; runs on the request's own virtual thread and may block. */
+/** Handles requests. It runs on the request's own virtual thread and may block. */
 @FunctionalInterface
 public interface ApiHandler {
     /**

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stored objects as the watch caches know them: this server's present state, not a linearizable
- * read. The trees are shared and must not be changed.
+ * Reads stored objects from this server's watch caches, which is not linearizable. The returned
+ * trees are shared and must not be modified.
  */
 public interface ObjectReader {
     /**
@@ -19,8 +19,8 @@ public interface ObjectReader {
     List<ObjectNode> list(GroupResource resource, String namespace);
 
     /**
-     * The objects of a namespace that carry a label with this value, in key order; others are not
-     * read.
+     * The objects of a namespace that have a label with this value, in key order. Other objects are
+     * not read.
      */
     default List<ObjectNode> labelled(
             GroupResource resource, String namespace, String label, String value) {
@@ -35,7 +35,7 @@ public interface ObjectReader {
                 .toList();
     }
 
-    /** How many objects {@link #list} would give; none is read for it. */
+    /** The size of {@link #list}, without reading any object. */
     default int count(GroupResource resource, String namespace) {
         return list(resource, namespace).size();
     }
@@ -51,10 +51,9 @@ public interface ObjectReader {
     Optional<ObjectNode> find(GroupResource resource, String namespace, String name);
 
     /**
-     * Calls a listener after each change of a resource (or batch of changes), until the returned
-     * subscription is closed. The listener is called on a thread of the cache and must only take a
-     * note; what changed it reads afterwards. Nothing is called for the state that is there
-     * already.
+     * Calls a listener after each change (or batch of changes) of a resource, until the returned
+     * subscription is closed. The listener runs on the cache's thread, so it must only record the
+     * call and read the changes later. It is not called for the existing state.
      */
     AutoCloseable onChange(GroupResource resource, Runnable listener);
 }

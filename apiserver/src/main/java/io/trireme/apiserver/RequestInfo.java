@@ -14,17 +14,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What a request asks for, read from its method and path by the rules of Kubernetes'
- * RequestInfoFactory. Names are empty where the request has none.
+ * The attributes of a request, parsed from its method and path like Kubernetes' RequestInfoFactory.
+ * Absent names are empty.
  *
- * @param resourceRequest true for {@code /api/VERSION/…} and {@code /apis/GROUP/VERSION/…}; else
- *     only verb (the method in lower case) and path mean something
- * @param verb get, list, watch, create, update, patch, delete, deletecollection; empty for a method
- *     that is none of these
+ * @param resourceRequest true for {@code /api/VERSION/…} and {@code /apis/GROUP/VERSION/…};
+ *     otherwise only the verb (the method in lower case) and the path are set
+ * @param verb get, list, watch, create, update, patch, delete or deletecollection; empty for any
+ *     other method
  * @param apiPrefix {@code api} or {@code apis}
- * @param name of the object; for a list or watch, the name its field selector asks for, if any
+ * @param name of the object; for a list or watch, the name in its field selector, if any
  * @param path as in the request
- * @param parts the path's parts from the resource on
+ * @param parts the path's segments, beginning with the resource
  */
 public record RequestInfo(
         boolean resourceRequest,
@@ -61,8 +61,8 @@ public record RequestInfo(
     }
 
     /**
-     * Whether the request may take any time, so that neither a deadline nor the limit of requests
-     * at a time is for it.
+     * Whether the request is long-running, and so exempt from the deadline and the concurrency
+     * limit.
      */
     public boolean longRunning() {
         return verb.equals("watch")
@@ -71,9 +71,9 @@ public record RequestInfo(
     }
 
     /**
-     * Whether a request for this target (path and query, as sent) goes to a node, a pod or a
-     * service, and so is handed over with its body still coming. An exact test, since the body of
-     * all others must be read whole.
+     * Whether a request for this target (path and query, as sent) is proxied to a node, pod or
+     * Service, with its body streamed. The test is exact, because every other body must be read in
+     * full.
      */
     public static boolean isStream(String target) {
         // Few targets hold one of these words, and an event loop asks this of each request.

@@ -4,20 +4,20 @@ import io.trireme.api.resource.ResourceDefinition;
 
 import java.util.List;
 
-/** The resources that are served at the moment; custom ones come and go. */
+/** The resources that are currently served, including custom resources. */
 @FunctionalInterface
 public interface ResourceCatalog {
     /**
-     * All definitions, those of reviews too. The same list, by identity, for as long as nothing
-     * changes, so that what is made of it may be kept.
+     * All definitions, including those of reviews. The same list instance is returned until
+     * something changes, so callers may cache what they derive from it.
      */
     List<ResourceDefinition> definitions();
 
     /**
-     * Waits until the definitions are those of this moment: what another server of the cluster has
-     * told already is then among them.
+     * Waits until the definitions are current, including any that another server has already
+     * acknowledged.
      *
-     * @return false if that took too long, as without a quorum
+     * @return false on a timeout, as without a quorum
      */
     default boolean reachesPresent() throws InterruptedException {
         return true;

@@ -8,12 +8,12 @@ import io.trireme.controllers.certificates.CertificateSigner;
 import java.util.Optional;
 
 /**
- * What the cluster signs with. The private keys stay behind the interfaces, so that no controller
- * can show or log them.
+ * The cluster's signers. The private keys stay behind the interfaces, so that no controller can
+ * expose or log them.
  *
- * @param certificates the authority of clients and kubelets; without it approved certificate
- *     signing requests wait for another signer
- * @param tokens of service accounts; without it the Secrets that ask for one stay empty
+ * @param certificates the CA of clients and kubelets; without it, approved certificate signing
+ *     requests wait for another signer
+ * @param tokens the signer of service account tokens; without it, token Secrets stay empty
  */
 public record ClusterKeys(
         Optional<CertificateSigner> certificates, Optional<AccountTokenSigner> tokens) {

@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * All controllers of a server. Its caches are warm from the start; its workers run only while it
- * holds the lease, and each of their writes carries the term's fence. Losing the lease stops the
- * workers and nothing else. Closing gives the lease back at once.
+ * All controllers of a server. The caches are always warm. The workers run only while this manager
+ * holds the Lease, and each of their writes carries the term's fence. Losing the Lease stops only
+ * the workers. Closing releases the Lease immediately.
  */
 public final class ControllerManager implements AutoCloseable {
     private static final String USER_AGENT = "kube-controller-manager";
@@ -62,11 +62,11 @@ public final class ControllerManager implements AutoCloseable {
     }
 
     /**
-     * Starts the caches and takes part in the election.
+     * Starts the caches and joins the election.
      *
      * @param client of the user {@code system:kube-controller-manager}; it feeds the caches, holds
      *     the Lease and impersonates each controller's service account
-     * @param random must not repeat from one start of the process to the next
+     * @param random must differ between starts of the process
      */
     public static ControllerManager open(
             ControllerManagerConfig config,
@@ -117,22 +117,27 @@ public final class ControllerManager implements AutoCloseable {
         return manager;
     }
 
-    /** Who leads, as far as this manager knows. */
+    /** The current leader, as far as this manager knows. */
     public Leadership leadership() {
         return elector.leadership();
     }
 
-    /** Lets another server lead, if one takes the lease; see {@link LeaderElector#resign}. */
+    /**
+     * Hands leadership to another server, if one takes the Lease; see {@link LeaderElector#resign}.
+     */
     public void resign() {
         elector.resign();
     }
 
-    /** The caches, for others of this process to share; they end with this manager. */
+    /**
+     * The caches, which other components of this process may share. They are closed with this
+     * manager.
+     */
     public SharedInformers informers() {
         return informers;
     }
 
-    /** Stops the workers, gives the lease back, ends all threads; may be called twice. */
+    /** Stops the workers, releases the Lease and stops all threads. It is idempotent. */
     @Override
     public void close() {
         rehearsal.close();

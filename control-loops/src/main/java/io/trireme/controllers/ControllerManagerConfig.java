@@ -13,9 +13,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * How a controller manager runs.
+ * The configuration of a controller manager.
  *
- * @param election the lease that decides which manager works
+ * @param election the Lease that decides which manager is active
  */
 public record ControllerManagerConfig(
         ElectionConfig election, Selection selection, Cluster cluster, Rules rules) {
@@ -32,7 +32,7 @@ public record ControllerManagerConfig(
         requireNonNull(rules, "rules");
     }
 
-    /** All controllers there are, by the names that kube-controller-manager has for them. */
+    /** The names of all controllers, as in kube-controller-manager. */
     public static List<String> controllerNames() {
         return Controllers.NAMES;
     }
@@ -40,8 +40,8 @@ public record ControllerManagerConfig(
     /**
      * Which controllers run.
      *
-     * @param disabled names of those that shall not
-     * @param workers keys that one controller works on at once
+     * @param disabled the names of those that do not run
+     * @param workers the number of keys that one controller syncs concurrently
      */
     public record Selection(SortedSet<String> disabled, int workers) {
         public Selection {
@@ -63,11 +63,11 @@ public record ControllerManagerConfig(
     }
 
     /**
-     * What controllers hand out.
+     * What controllers distribute, allocate and sign with.
      *
      * @param rootCertificates PEM of the CA that signs the API server's certificate
-     * @param network addresses
-     * @param keys what the cluster signs certificates and tokens with
+     * @param network the address ranges
+     * @param keys the signers of certificates and tokens
      */
     public record Cluster(String rootCertificates, NetworkConfig network, ClusterKeys keys) {
         public Cluster {
@@ -77,7 +77,7 @@ public record ControllerManagerConfig(
         }
     }
 
-    /** The times and limits of single controllers. */
+    /** The timeouts and limits of individual controllers. */
     public record Rules(
             NodeLifecycleConfig nodeLifecycle, PodGcConfig podGc, AutoscalerConfig autoscaler) {
         public Rules {

@@ -8,8 +8,7 @@ import io.trireme.controllers.nodeipam.ClusterCidrs;
 import java.util.Optional;
 
 /**
- * The addresses that controllers hand out. What is empty is left to others, and its controller does
- * not run.
+ * The address ranges that controllers allocate from. The controller of an empty range does not run.
  *
  * @param loadBalancerPool for Services of type LoadBalancer
  * @param clusterCidrs for the pods of each node

@@ -72,10 +72,9 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * One server: store, API server, controller manager and scheduler, wired by hand. {@link #open}
- * starts them in this order and returns without waiting for a quorum; {@link #close} undoes it
- * backwards, so that leadership of controllers is given back while there is still a store to write
- * it to.
+ * One server: store, API server, controller manager and scheduler. {@link #open} starts them in
+ * this order, and returns without waiting for a quorum. {@link #close} stops them in reverse order,
+ * so that the Leases are released while the store is still open.
  */
 public final class ControlPlane implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ControlPlane.class);
@@ -85,7 +84,7 @@ public final class ControlPlane implements AutoCloseable {
 
     private ControlPlane() {}
 
-    /** Starts a server; when a part cannot start, those before it are closed again. */
+    /** Starts a server. If a component fails to start, those before it are closed. */
     public static ControlPlane open(
             ServerConfig config, InstantSource clock, RandomGenerator random) throws IOException {
         var controlPlane = new ControlPlane();
@@ -337,8 +336,8 @@ public final class ControlPlane implements AutoCloseable {
     }
 
     /**
-     * Completes when this server met a fault and the process must end; never otherwise. After a
-     * {@link RoleStoppedException} the data are fine, and it helps to start the process again.
+     * Completes only on a fault after which the process must exit. After a {@link
+     * RoleStoppedException} the data is intact, and a restart helps.
      */
     public CompletableFuture<Throwable> fault() {
         return fault;

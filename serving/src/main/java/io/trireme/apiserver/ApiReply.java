@@ -4,14 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 
-/** What a request is answered with. */
+/** The response to a request. */
 public sealed interface ApiReply {
     /** The HTTP status code. */
     int status();
 
     HttpHeaders headers();
 
-    /** A body that is there already; not copied, so nobody may change it. */
+    /** A response with a complete body. The body is not copied, and must not be modified. */
     @SuppressWarnings("ArrayRecordComponent") // bodies are large and never compared
     record Full(int status, HttpHeaders headers, byte[] body) implements ApiReply {
         public Full {
@@ -20,7 +20,7 @@ public sealed interface ApiReply {
         }
     }
 
-    /** A body that is written while it is made: long lists, watches. */
+    /** A response whose body is written as it is produced: long lists and watches. */
     record Streaming(int status, HttpHeaders headers, BodyWriter writer) implements ApiReply {
         public Streaming {
             requireNonNull(headers, "headers");
@@ -29,8 +29,8 @@ public sealed interface ApiReply {
     }
 
     /**
-     * The connection becomes a WebSocket (RFC 6455), on which only the server speaks. Refused where
-     * the request is no handshake of one.
+     * A WebSocket (RFC 6455) on which only the server sends. A request that is not a WebSocket
+     * handshake is rejected.
      *
      * @param cut where one message ends and the next begins
      */
@@ -47,22 +47,22 @@ public sealed interface ApiReply {
         }
     }
 
-    /** How a body becomes the messages of a WebSocket. */
+    /** How a body is split into WebSocket messages. */
     enum Cut {
-        /** Each line is a text. */
+        /** Each line is a text message. */
         LINES,
-        /** Bytes before which their length stands in four bytes, which are not sent. */
+        /** Each frame is a binary message. Its four-byte length prefix is not sent. */
         FRAMES,
         /**
-         * Each piece that is written is a message of bytes, or their Base64 for a client that asks
-         * for {@code base64.binary.k8s.io}, as pages in browsers do.
+         * Each write is a binary message, or its Base64 if the client asks for {@code
+         * base64.binary.k8s.io}, as browsers do.
          */
         PIECES
     }
 
     /**
-     * The connection leaves HTTP (101, RFC 9110 §7.8): the head is sent, then all bytes are the
-     * conversation's. Only HTTP/1.1 has this; over HTTP/2 it is refused.
+     * A protocol upgrade (101, RFC 9110 §7.8). After the headers, the connection belongs to the
+     * conversation. It needs HTTP/1.1, and is rejected over HTTP/2.
      *
      * @param headers with {@code Connection} and {@code Upgrade}, which name the new protocol
      */
@@ -78,17 +78,17 @@ public sealed interface ApiReply {
         }
     }
 
-    /** What is said over a connection that has left HTTP. */
+    /** The protocol on an upgraded connection. */
     interface Conversation {
         /**
-         * Talks until both sides are done; the connection is closed afterwards. Runs once, on the
-         * request's own virtual thread, and may block.
+         * Runs the protocol until both sides are done; the connection is closed afterwards. It is
+         * called once, on the request's own virtual thread, and may block.
          *
-         * @throws IOException one of the sides is gone
+         * @throws IOException if either side disconnected
          */
         void hold(UpgradedConnection client) throws IOException, InterruptedException;
 
-        /** Called instead of {@link #hold} when the connection cannot leave HTTP. */
+        /** Called instead of {@link #hold} when the connection cannot be upgraded. */
         void abandon();
     }
 }

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A request, read whole, or one that is handed over as it comes.
+ * An HTTP request, with its complete body or with a stream.
  *
  * @param method as sent, upper case by convention
  * @param path percent-decoded, without the query; begins with a slash
- * @param body empty where there is none; not copied, so nobody may change it
- * @param clientCertificate as presented: only authentication knows whether the client CA signed it
- * @param remoteAddress host and port, or a word for a caller within the process
- * @param stream of a request that is passed on to another server; its {@code body} is empty
+ * @param body empty if there is none; it is not copied, and must not be modified
+ * @param clientCertificate as presented, not yet verified against the client CA
+ * @param remoteAddress host and port, or a name for an in-process caller
+ * @param stream of a request that is proxied to another server; its {@code body} is empty
  * @param clientIntermediates the certificates that the client presented after its own
  */
 @SuppressWarnings("ArrayRecordComponent") // bodies are large and never compared
@@ -68,7 +68,7 @@ public record ApiRequest(
                 List.of());
     }
 
-    /** A request that was read whole. */
+    /** A request with a complete body. */
     public ApiRequest(
             String method,
             String path,
@@ -88,7 +88,7 @@ public record ApiRequest(
                 Optional.empty());
     }
 
-    /** The same with other headers. */
+    /** Returns a copy with other headers. */
     public ApiRequest withHeaders(HttpHeaders headers) {
         return new ApiRequest(
                 method,
@@ -102,12 +102,12 @@ public record ApiRequest(
                 clientIntermediates);
     }
 
-    /** Whether the client wants the reply as messages of a WebSocket. */
+    /** Whether the client asks for the response as WebSocket messages. */
     public boolean asksForWebSocket() {
         return headers.first("Upgrade").filter("websocket"::equalsIgnoreCase).isPresent();
     }
 
-    /** Never the body or a header's value: they may be secrets. */
+    /** Omits the body and the header values, which may be secrets. */
     @Override
     public String toString() {
         return method + " " + path;

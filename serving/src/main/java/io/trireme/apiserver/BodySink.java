@@ -3,20 +3,20 @@ package io.trireme.apiserver;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** Where a streamed body goes. One thread writes; any thread may ask {@link #isOpen}. */
+/** The destination of a streamed body. One thread writes; any thread may call {@link #isOpen}. */
 public interface BodySink {
     /**
-     * Hands over bytes, which must not be changed afterwards. Blocks while the client reads slower
-     * than we write, for a bounded time.
+     * Writes bytes, which must not be modified afterwards. It blocks for a bounded time while the
+     * client reads too slowly.
      *
-     * @throws IOException the client is gone or too slow, or the server drains
+     * @throws IOException if the client disconnected or is too slow, or the server is draining
      */
     void write(byte[] chunk) throws IOException;
 
     /**
-     * As {@link #write(byte[])}, of the first bytes of a buffer that its writer uses again.
+     * Like {@link #write(byte[])}, for the first bytes of a buffer that the caller reuses.
      *
-     * @throws IOException the client is gone or too slow, or the server drains
+     * @throws IOException if the client disconnected or is too slow, or the server is draining
      */
     default void write(byte[] buffer, int length) throws IOException {
         write(Arrays.copyOf(buffer, length));
@@ -29,9 +29,9 @@ public interface BodySink {
     boolean isOpen();
 
     /**
-     * Runs an action once when the sink stops being open, at once if it is not; never after the
-     * body was written whole. It runs on a virtual thread of its own, so it may block; it is how a
-     * watch that waits for events learns that nobody listens any more.
+     * Runs an action once when the sink closes, or immediately if it is closed; never after the
+     * whole body was written. The action has its own virtual thread and may block. A watch that
+     * waits for events uses it to detect that its client is gone.
      */
     void onClose(Runnable action);
 }

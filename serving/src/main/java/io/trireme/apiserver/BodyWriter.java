@@ -2,14 +2,14 @@ package io.trireme.apiserver;
 
 import java.io.IOException;
 
-/** Makes a body. */
+/** Produces a response body. */
 @FunctionalInterface
 public interface BodyWriter {
     /**
-     * Writes the body and returns at its end. Runs once, on the request's own virtual thread, and
-     * may block. When it throws, the reply is cut off so that the client sees it is incomplete.
+     * Writes the whole body. It is called once, on the request's own virtual thread, and may block.
+     * If it throws, the response is aborted, so that the client sees that it is incomplete.
      *
-     * @throws IOException from the sink: the client is gone, or the server drains
+     * @throws IOException from the sink, if the client disconnected or the server is draining
      */
     void writeTo(BodySink sink) throws IOException, InterruptedException;
 

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** The headers of a request or reply: names without case, values in the order they came. */
+/**
+ * The headers of a request or response. Names are case-insensitive, and values keep their order.
+ */
 public final class HttpHeaders {
     public static final HttpHeaders EMPTY = new HttpHeaders(List.of());
 
@@ -28,7 +30,7 @@ public final class HttpHeaders {
         return new Builder();
     }
 
-    /** For many headers at once; used by one thread. */
+    /** Builds headers; not thread-safe. */
     public static final class Builder {
         private final ArrayList<Header> headers = new ArrayList<>();
 
@@ -52,7 +54,7 @@ public final class HttpHeaders {
         return new HttpHeaders(longer);
     }
 
-    /** A copy with one more value of a name, before all others. */
+    /** A copy with one more value of a name, before all other headers. */
     public HttpHeaders led(String name, String value) {
         var longer = new ArrayList<Header>(headers.size() + 1);
         longer.add(new Header(requireNonNull(name, "name"), requireNonNull(value, "value")));
@@ -81,7 +83,7 @@ public final class HttpHeaders {
         return values;
     }
 
-    /** Whether the sender takes bodies with gzip. */
+    /** Whether the sender accepts gzip. */
     public boolean acceptsGzip() {
         return all("Accept-Encoding").stream()
                 .flatMap(value -> Arrays.stream(value.split(",", -1)))

@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * How TCP finds out that the peer of a quiet connection is gone without a word. The kernel's own
- * times would take more than two hours.
+ * TCP keepalive settings, which detect a peer that vanished from an idle connection. The kernel's
+ * defaults would take more than two hours.
  *
- * @param idleSeconds of silence until the first probe
+ * @param idleSeconds of silence before the first probe
  * @param pauseSeconds between probes
- * @param probes that may stay unanswered
+ * @param probes unanswered probes after which the connection is closed
  */
 public record KeepAlive(int idleSeconds, int pauseSeconds, int probes) {
     public static final KeepAlive DEFAULT = new KeepAlive(30, 10, 6);
@@ -23,12 +23,12 @@ public record KeepAlive(int idleSeconds, int pauseSeconds, int probes) {
         }
     }
 
-    /** From the peer's last sign of life to the connection's end. */
+    /** The time from the peer's last packet until the connection is closed. */
     public Duration silenceMax() {
         return Duration.ofSeconds(idleSeconds + (long) pauseSeconds * probes);
     }
 
-    /** For a socket of the JDK, beside {@code SO_KEEPALIVE}; in any order. */
+    /** The options for a JDK socket, in addition to {@code SO_KEEPALIVE}. */
     public Map<SocketOption<Integer>, Integer> socketOptions() {
         return Map.of(
                 ExtendedSocketOptions.TCP_KEEPIDLE, idleSeconds,

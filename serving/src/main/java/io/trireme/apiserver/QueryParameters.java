@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The decoded parameters of a query; a name may come more than once. */
+/** The decoded parameters of a query. A name may occur more than once. */
 public final class QueryParameters {
     public static final QueryParameters EMPTY = new QueryParameters("", new TreeMap<>());
 
@@ -22,8 +22,8 @@ public final class QueryParameters {
     }
 
     /**
-     * Parses what stands behind the question mark. A pair that cannot be decoded is left out, as
-     * Go's {@code url.Query()} does.
+     * Parses the text after the question mark. A pair that cannot be decoded is skipped, as by Go's
+     * {@code url.Query()}.
      */
     public static QueryParameters parse(String rawQuery) {
         if (rawQuery.isEmpty()) {
@@ -65,7 +65,7 @@ public final class QueryParameters {
         return all == null || all.isEmpty() ? Optional.empty() : Optional.of(all.getFirst());
     }
 
-    /** The first value, or the empty string, which Kubernetes takes for "not set". */
+    /** The first value, or the empty string, which Kubernetes treats as unset. */
     public String text(String name) {
         return first(name).orElse("");
     }

@@ -3,19 +3,20 @@ package io.trireme.apiserver;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A client's connection that speaks HTTP no longer: bytes both ways, each way with one thread. */
+/** An upgraded client connection: a byte stream in both directions, with one thread for each. */
 public interface UpgradedConnection extends AutoCloseable {
     /**
-     * What the client sends. A read blocks until more comes, and the client is held back while
-     * nobody reads. It ends where the client says its end, and fails when the connection breaks.
+     * The bytes from the client. A read blocks until data arrives, and the client is throttled
+     * while nothing is read. The stream ends when the client closes its side, and fails when the
+     * connection breaks.
      */
     InputStream input();
 
     /**
-     * Sends bytes, which must not be changed afterwards. Blocks while the client reads slower than
-     * we write, for a bounded time.
+     * Sends bytes, which must not be modified afterwards. It blocks for a bounded time while the
+     * client reads too slowly.
      *
-     * @throws IOException the client is gone or too slow, or the server stops
+     * @throws IOException if the client disconnected or is too slow, or the server is stopping
      */
     void write(byte[] bytes) throws IOException;
 
@@ -23,15 +24,15 @@ public interface UpgradedConnection extends AutoCloseable {
     void flush();
 
     /**
-     * Runs an action once when the client is gone or the server stops, at once if it is so. It runs
-     * on a virtual thread of its own.
+     * Runs an action once, on its own virtual thread, when the client disconnects or the server
+     * stops, or immediately if that has happened.
      */
     void onClose(Runnable action);
 
-    /** Whether the client has left; what it sent before can still be read. */
+    /** Whether the client has disconnected. What it sent before can still be read. */
     boolean isClientGone();
 
-    /** Ends both ways; what was written is still sent. */
+    /** Closes both directions. Pending writes are still sent. */
     @Override
     void close();
 }

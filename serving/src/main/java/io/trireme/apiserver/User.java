@@ -8,10 +8,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Who asks.
+ * An authenticated or anonymous caller.
  *
- * @param uid empty where the means of authentication knows none
- * @param groups in the order they were granted; ends with system:authenticated or
+ * @param uid empty if the authenticator provides none
+ * @param groups in the order in which they were granted; the last is system:authenticated or
  *     system:unauthenticated
  */
 public record User(
@@ -20,7 +20,7 @@ public record User(
     public static final String AUTHENTICATED = "system:authenticated";
     public static final String UNAUTHENTICATED = "system:unauthenticated";
 
-    /** The group that may do everything, whatever the stored roles say. */
+    /** The group that is always authorized, regardless of the stored roles. */
     public static final String MASTERS = "system:masters";
 
     /** The group of all kubelets. */

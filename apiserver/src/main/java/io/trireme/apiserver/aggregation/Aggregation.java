@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What other API servers answer in this one's place. */
+/** The aggregation layer, which routes requests to other API servers. */
 public interface Aggregation {
-    /** This server answers everything itself. */
+    /** No aggregation: this server handles every request. */
     Aggregation NONE =
             new Aggregation() {
                 @Override
@@ -44,31 +44,34 @@ public interface Aggregation {
             };
 
     /**
-     * Whether another server answers requests for a target (path and query, as sent). Quick enough
+     * Whether an aggregated server handles this target (path and query, as sent). It is fast enough
      * for an event loop.
      */
     boolean answers(String target);
 
     /**
-     * The other server's reply to an authorized request.
+     * The aggregated server's response to an authorized request.
      *
-     * @return empty if this server answers the request itself
+     * @return empty if this server handles the request itself
      */
     Optional<ApiReply> reply(ApiRequest request, RequestInfo info, User user)
             throws InterruptedException;
 
-    /** What they serve, for discovery; the same list for as long as nothing changes. */
+    /**
+     * The aggregated group versions, for discovery. The same list is returned until something
+     * changes.
+     */
     List<RemoteVersion> versions();
 
     /**
-     * Where their OpenAPI documents are: entries of {@code /openapi/v3}, by {@code
-     * apis/GROUP/VERSION}. The documents are replies like others.
+     * The aggregated servers' entries of {@code /openapi/v3}, by {@code apis/GROUP/VERSION}. The
+     * documents are proxied like other responses.
      */
     Map<String, String> openApi();
 
     /**
-     * What they say of themselves in OpenAPI v2, as {@code MergedOpenApi} merges it; the same list
-     * for as long as nothing changes.
+     * The aggregated servers' OpenAPI v2 documents, for {@code MergedOpenApi}. The same list is
+     * returned until something changes.
      */
     List<ObjectNode> openApiV2();
 }

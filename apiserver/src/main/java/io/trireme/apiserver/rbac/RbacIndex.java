@@ -9,7 +9,9 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The present policy: each decision sees what the watch caches saw before it began. */
+/**
+ * The current policy. A decision reflects every change that the watch caches had before it began.
+ */
 public final class RbacIndex implements AutoCloseable {
     private final ObjectReader objects;
     private final Derived<RbacPolicy> policy;

@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * All roles and bindings at one moment, indexed by subject. Immutable and pure.
+ * An immutable snapshot of all roles and bindings, indexed by subject.
  *
- * <p>A ClusterRole with an aggregation rule has, beside its stored rules, those of the roles it
- * selects: Kubernetes' controller writes them into the object, here they count at once.
+ * <p>A ClusterRole with an aggregation rule has its stored rules and those of the roles that it
+ * selects. In Kubernetes a controller writes them into the object; here they apply immediately.
  */
 public final class RbacPolicy {
     private static final String SERVICE_ACCOUNT_PREFIX = "system:serviceaccount:";
@@ -42,7 +42,7 @@ public final class RbacPolicy {
 
     private record RoleRef(String kind, String name) {}
 
-    /** What rules apply to a user, and what could not be found on the way. */
+    /** The rules that apply to a user, and an error that names any missing roles. */
     public record Rules(List<PolicyRule> rules, String error) {}
 
     private final Map<String, List<PolicyRule>> clusterRoles = new HashMap<>();
@@ -143,7 +143,7 @@ public final class RbacPolicy {
         return "group " + name;
     }
 
-    /** Whether any rule allows it; else the reason names the roles that were not found. */
+    /** Allows the request if any rule does. Otherwise the reason names any missing roles. */
     public Decision decide(Attributes request) {
         var errors = new ArrayList<String>();
         for (var grant : grantsOf(request.user(), request.namespace())) {
@@ -169,7 +169,7 @@ public final class RbacPolicy {
         return new Rules(List.copyOf(rules), joined(errors));
     }
 
-    /** The rules of one role, if there is such a role. */
+    /** The rules of a role, if it exists. */
     Optional<List<PolicyRule>> findRules(String roleKind, String namespace, String name) {
         return Optional.ofNullable(
                 roleKind.equals("ClusterRole")
@@ -207,7 +207,7 @@ public final class RbacPolicy {
                         });
     }
 
-    /** As Kubernetes prints an aggregate of errors. */
+    /** Formats errors like a Kubernetes aggregate error. */
     static String joined(List<String> errors) {
         var distinct = errors.stream().distinct().toList();
         String all = String.join(", ", distinct);

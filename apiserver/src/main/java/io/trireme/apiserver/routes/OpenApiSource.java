@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The OpenAPI documents, as JSON unless said otherwise. Making one may take a while the first time.
+ * The OpenAPI documents, as JSON unless stated otherwise. The first call for a document may be
+ * slow.
  */
 public interface OpenApiSource {
     /** The v2 document of the built-in kinds. */

@@ -41,7 +41,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A running API server: one TLS port, and a door for callers within the process. */
+/** A running API server, with one TLS port and a handler for in-process callers. */
 public final class ApiServer implements AutoCloseable {
     private final RequestChain chain;
     private final Auditor auditor;
@@ -53,10 +53,15 @@ public final class ApiServer implements AutoCloseable {
     private HttpServer http;
     private volatile boolean stopping;
 
-    /** Answers a caller within the process whose identity is known; no socket, same rules. */
+    /**
+     * Handles the requests of an authenticated in-process caller, by the same rules but without a
+     * socket.
+     */
     @FunctionalInterface
     public interface InProcessHandler {
-        /** Failures are replies too. The caller writes the body of a streaming reply. */
+        /**
+         * Returns failures as responses too. The caller runs the writer of a streaming response.
+         */
         ApiReply handle(ApiRequest request, User user) throws InterruptedException;
     }
 
@@ -129,9 +134,9 @@ public final class ApiServer implements AutoCloseable {
     }
 
     /**
-     * Starts to serve; the roles that every cluster has come into the store soon after.
+     * Starts serving. The default roles are written to the store soon afterwards.
      *
-     * @throws ServerStartException a file cannot be used or the address is taken
+     * @throws ServerStartException if a file is unusable or the address is in use
      */
     public static ApiServer open(ApiServerConfig config, ApiServerParts parts) {
         var server = new ApiServer(config, parts);
@@ -171,7 +176,7 @@ public final class ApiServer implements AutoCloseable {
                 .allMatch(one -> one.checks().getOrDefault("watch-cache", "").isEmpty());
     }
 
-    /** Whether all checks of {@code /readyz} are fine. */
+    /** Whether all checks of {@code /readyz} pass. */
     public boolean ready() {
         return failingChecks().isEmpty();
     }
@@ -269,12 +274,12 @@ public final class ApiServer implements AutoCloseable {
         http.reloadTls(chain, key, cas);
     }
 
-    /** The door for callers within the process. */
+    /** The handler for in-process callers. */
     public InProcessHandler handler() {
         return chain::handle;
     }
 
-    /** Says so in /readyz, ends watches, lets the rest finish for a bounded time. */
+    /** Fails {@code /readyz}, closes watches, and waits a bounded time for other requests. */
     @Override
     public void close() {
         stopping = true;

@@ -11,8 +11,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
+ * The configuration of an API server.
+ *
  * @param tokenFile lines {@code token,user,uid,"group1,group2"}
- * @param frontProxy by what aggregated API servers know this server; they are told
+ * @param frontProxy this server's identity towards aggregated API servers, which is published for
+ *     them
  */
 public record ApiServerConfig(
         HttpServerConfig http,
@@ -23,7 +26,9 @@ public record ApiServerConfig(
         AuthenticationConfig authentication) {
 
     /**
-     * @param ca the authority of its certificate, PEM
+     * The front proxy's identity.
+     *
+     * @param ca the CA of its certificate, PEM
      * @param name the certificate's common name
      */
     public record FrontProxy(Path ca, String name) {}

@@ -22,18 +22,18 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What a server stands on; all of it belongs to the caller and outlives the server.
+ * The dependencies of an API server. The caller owns them, and they outlive the server.
  *
- * @param catalog every resource that is served, the reviews too
- * @param resources answers requests for stored objects
- * @param aggregation what other API servers answer
- * @param objects stored objects, for the bootstrap of roles
- * @param authorizer decides what users may do
- * @param tokens of service accounts; empty if this cluster signs none
- * @param live why the process should be started again: the store's reasons
- * @param ready why the server cannot serve now: the registry's and the store's reasons
- * @param first whether this server, of those that start together, brings in what every cluster has
- * @param extensions what answers paths that are not Kubernetes', by their first part
+ * @param catalog every served resource, including the reviews
+ * @param resources handles requests for stored objects
+ * @param aggregation routes requests to aggregated API servers
+ * @param objects stored objects, for bootstrapping the roles
+ * @param authorizer authorizes requests
+ * @param tokens service account tokens; empty if this cluster signs none
+ * @param live the store's reasons why the process should be restarted
+ * @param ready the registry's and the store's reasons why the server is not ready
+ * @param first whether this server, of those that start together, creates the default objects
+ * @param extensions handlers of paths that are not Kubernetes', by their first segment
  * @param metrics the process' registry, part of {@code /metrics}
  * @param metricSources other parts of {@code /metrics}
  */

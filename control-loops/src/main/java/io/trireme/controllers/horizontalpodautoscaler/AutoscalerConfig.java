@@ -3,14 +3,16 @@ package io.trireme.controllers.horizontalpodautoscaler;
 import java.time.Duration;
 
 /**
- * How autoscalers are looked at; the defaults are kube-controller-manager's.
+ * The settings of the HorizontalPodAutoscaler controller. The defaults are
+ * kube-controller-manager's.
  *
- * @param syncPeriod between two looks at one autoscaler
- * @param downscaleStabilization how long a higher proposal keeps replicas up, unless a behavior
- *     says otherwise
- * @param tolerance how far from its target a metric may be before anything changes, as a part of it
- * @param cpuInitialization after its start, how long a pod's CPU counts only while it is ready
- * @param initialReadinessDelay after its start, how long a pod that turns unready was never ready
+ * @param syncPeriod between two syncs of one autoscaler
+ * @param downscaleStabilization how long a higher recommendation prevents scaling down, unless a
+ *     behavior overrides it
+ * @param tolerance the fraction by which a metric may differ from its target without scaling
+ * @param cpuInitialization how long after its start a pod's CPU is used only while the pod is ready
+ * @param initialReadinessDelay how long after its start a pod that becomes unready is treated as
+ *     never ready
  */
 public record AutoscalerConfig(
         Duration syncPeriod,

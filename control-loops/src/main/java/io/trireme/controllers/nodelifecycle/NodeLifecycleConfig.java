@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How nodes are watched.
+ * The settings of the node lifecycle controller.
  *
  * @param gracePeriod how long a node may be silent; must cover several of its Lease's renewals
  * @param startupGracePeriod the same for a node that never posted its status
@@ -20,8 +20,8 @@ public record NodeLifecycleConfig(
         Optional<Duration> fastGracePeriod) {
     /**
      * The grace period is Kubernetes' 50 s, because a stock kubelet needs up to 45 s to leave a
-     * silent server. A new leader restarts the period, so an outage of the control plane takes no
-     * node down. One node a second where Kubernetes has one in ten.
+     * silent server. A new leader restarts the period, so a control plane outage takes no node
+     * down. The eviction rate is one node a second; Kubernetes' is one in ten seconds.
      */
     public static final NodeLifecycleConfig DEFAULT =
             new NodeLifecycleConfig(Duration.ofSeconds(50), Duration.ofSeconds(60), 1);
@@ -42,10 +42,10 @@ public record NodeLifecycleConfig(
     }
 
     /**
-     * From when on a silent node counts as down for its zone, though it keeps its pods for the rest
-     * of the grace period. Nodes that stop together are noticed one after the other, and the first
-     * shall not lose its pods before it is known how many they are. More than two renewals of a
-     * Lease, as long as the grace period is four.
+     * The silence after which a node is considered down for its zone's health, although it keeps
+     * its pods until the grace period is over. Nodes that fail together are detected one by one,
+     * and the first must not lose its pods before their number is known. It exceeds two Lease
+     * renewals if the grace period is four.
      */
     static Duration overdue(Duration gracePeriod) {
         return gracePeriod.multipliedBy(3).dividedBy(5);

@@ -3,14 +3,17 @@ package io.trireme.controllers.podgc;
 import java.time.Duration;
 
 /**
- * How pods are collected.
+ * The settings of pod garbage collection.
  *
- * @param period between two looks
- * @param quarantine how long a node must be missing before its pods go
+ * @param period between two passes
+ * @param quarantine how long a node must be missing before its pods are deleted
  * @param finishedPodsMax finished pods that are kept; 0 for all
  */
 public record PodGcConfig(Duration period, Duration quarantine, int finishedPodsMax) {
-    /** Kubernetes looks every 20 s and waits 40 s; a node's deletion is final sooner than that. */
+    /**
+     * Shorter than Kubernetes' period of 20 s and quarantine of 40 s, because a node's deletion is
+     * final sooner than that.
+     */
     public static final PodGcConfig DEFAULT =
             new PodGcConfig(Duration.ofSeconds(5), Duration.ofSeconds(15), 12_500);
 

@@ -12,8 +12,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Which controllers run, and their times and rates. The keys are named as the options of
- * kube-controller-manager, and mean the same. Equal on all servers, since each may come to lead.
+ * Which controllers run, and their timeouts and rates. The keys have the names and meanings of
+ * kube-controller-manager's options. Use the same values on all servers, because any of them may
+ * lead.
  *
  * @param disabled names of controllers that do not run
  * @param failover how quickly pods leave a lost node
@@ -155,7 +156,7 @@ public record ControllerSettings(
                         PERIOD_MAX));
     }
 
-    /** A controller manager that follows these settings, and else is as it was. */
+    /** Returns a copy of the configuration with these settings applied. */
     public ControllerManagerConfig applyTo(ControllerManagerConfig config) {
         return config.withDisabled(disabled)
                 .withNodeLifecycle(nodeLifecycle)

@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * A host and a port as people write them: {@code 127.0.0.1:6443}, {@code [::1]:6443}, {@code
+ * A host and a port, written as {@code 127.0.0.1:6443}, {@code [::1]:6443} or {@code
  * https://a:6443}.
  */
 public record HostPort(String host, int port) {
@@ -35,13 +35,13 @@ public record HostPort(String host, int port) {
         return new InetSocketAddress(host, port);
     }
 
-    /** Whether it stands for all addresses of the machine, which is good for listening only. */
+    /** Whether it is a wildcard address, which is valid only for listening. */
     public boolean isEverywhere() {
         InetAddress address = socketAddress().getAddress();
         return address != null && address.isAnyLocalAddress();
     }
 
-    /** Where programs of the same machine reach who listens here. */
+    /** The address at which programs on the same machine reach this listener. */
     public HostPort reachedHere() {
         return isEverywhere() ? new HostPort("127.0.0.1", port) : this;
     }

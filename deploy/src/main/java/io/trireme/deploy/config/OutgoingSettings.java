@@ -3,10 +3,10 @@ package io.trireme.deploy.config;
 import java.util.List;
 
 /**
- * Whom the API server may call.
+ * The destinations that the API server may connect to.
  *
  * @param allowed the networks of kubelets, pods, webhooks and aggregated API servers
- * @param kubeletAddressTypes which of a node's addresses its kubelet is called at, first choice
+ * @param kubeletAddressTypes the types of node address at which a kubelet is called, preferred
  *     first
  */
 public record OutgoingSettings(List<String> allowed, List<String> kubeletAddressTypes) {
@@ -53,7 +53,7 @@ public record OutgoingSettings(List<String> allowed, List<String> kubeletAddress
                 allowed.isEmpty() ? LOOPBACK : allowed, types.isEmpty() ? TYPES : types);
     }
 
-    /** The networks are none after all. */
+    /** The error for an invalid list of networks. */
     public static ConfigException refused(IllegalArgumentException cause) {
         return new ConfigException(ALLOWED + ": " + cause.getMessage(), cause);
     }

@@ -21,30 +21,30 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * The configuration of one server: {@code trireme server --config FILE}. Documented key by key in
+ * The configuration of one server: {@code trireme server --config FILE}. Every key is documented in
  * {@code docs/configuration.md}.
  *
  * @param name this server's name, one of the keys of {@code members}
- * @param clusterId names the cluster; a data folder of another cluster is refused
- * @param members every server's name and the address its store member listens on
- * @param join whether its store member, if it has no data yet, waits to be taken into a cluster
- *     that is there, instead of making a new one with the others
- * @param apiBind where the API server listens
- * @param apiAdvertise where others reach it; what the {@code kubernetes} Service's endpoints say
- * @param apiConnectionsMax how many connections the API server has at a time; more are closed
- * @param space how much the store may take and how much history it keeps
+ * @param clusterId identifies the cluster; a data directory of another cluster is rejected
+ * @param members every server's name and peer address
+ * @param join whether a store member without data waits to be added to an existing cluster, instead
+ *     of forming a new one with the others
+ * @param apiBind the API server's listen address
+ * @param apiAdvertise its address for others, as in the endpoints of the {@code kubernetes} Service
+ * @param apiConnectionsMax the API server's limit of concurrent connections; more are closed
+ * @param space the store's quota and history retention
  * @param backups where and how often the server takes backups
- * @param network addresses that the controllers may hand out
+ * @param network the address ranges that controllers allocate from
  * @param virtualIp the address that one ready server holds for the API
  * @param allowPrivileged whether pods may have privileged containers
- * @param features feature gates that are on
- * @param outgoing whom the API server may call
- * @param etcd the store's door for etcd's clients; closed if empty
+ * @param features the enabled feature gates
+ * @param outgoing the destinations that the API server may connect to
+ * @param etcd the etcd API; disabled if empty
  * @param authorizationConfig an AuthorizationConfiguration; empty for Node and RBAC
- * @param tokens what service account tokens say
+ * @param tokens the claims of service account tokens
  * @param encryption how objects are encrypted at rest
  * @param upgrade when the cluster version is raised
- * @param controllers which controllers run, and their times
+ * @param controllers which controllers run, and their timeouts
  * @param metricsServer whether the built-in metrics server runs
  * @param scheduler whether the built-in scheduler runs, and its policy
  */
@@ -97,7 +97,7 @@ public record ServerConfig(
     private static final int V6_PREFIX_MIN = 64;
     private static final int V6_PREFIX_MAX = 126;
 
-    /** How fast leadership of the controller manager and the scheduler is lost and found. */
+    /** The leader election timeouts of the controller manager and the scheduler. */
     public record LeaseTimes(Duration length, Duration renewDeadline, Duration retryPeriod) {
         public LeaseTimes {
             if (length.toSeconds() < 1 || length.toNanosPart() != 0) {
@@ -215,7 +215,7 @@ public record ServerConfig(
         }
     }
 
-    /** That of the Service {@code kubernetes}: of the first range. */
+    /** The address family of the {@code kubernetes} Service, which is that of the first range. */
     public StandardProtocolFamily serviceFamily() {
         String first = serviceCidr.split(",", 2)[0].strip();
         return IpRange.find(first).orElseThrow().address().isV4()
@@ -315,15 +315,15 @@ public record ServerConfig(
     }
 
     /**
-     * What this server shows to others.
+     * A certificate that this server presents.
      *
-     * @param authority who signed the certificate, or says so at least
+     * @param authority the CA that is expected to have signed it
      */
     public record Shown(Path authority, Path certificate, Path key) {}
 
     /**
-     * All that it shows. What is for kubelets and aggregated API servers is newer than the rest: a
-     * cluster may be without.
+     * All certificates that this server presents. An older cluster may lack those for kubelets and
+     * aggregated API servers.
      */
     public List<Shown> certificates() {
         var shown = new ArrayList<Shown>();
@@ -353,7 +353,7 @@ public record ServerConfig(
         return pkiDir.resolve("ca.crt");
     }
 
-    /** What this server shows to kubelets. */
+    /** The client certificate that this server presents to kubelets. */
     public Path kubeletCertificate() {
         return pkiDir.resolve(name + "-kubelet-client.crt");
     }
@@ -386,7 +386,7 @@ public record ServerConfig(
         return pkiDir.resolve("etcd-ca.crt");
     }
 
-    /** Whether this server can show aggregated API servers who it is. */
+    /** Whether this server has a front proxy certificate for aggregated API servers. */
     public boolean isFrontProxy() {
         return Files.exists(frontProxyCertificate());
     }

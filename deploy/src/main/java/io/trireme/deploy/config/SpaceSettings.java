@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How much the store may take and how much history it keeps: etcd's {@code quota-backend-bytes},
- * {@code auto-compaction-mode} and {@code auto-compaction-retention}. Equal on all servers.
+ * The store's quota and history retention, like etcd's {@code quota-backend-bytes}, {@code
+ * auto-compaction-mode} and {@code auto-compaction-retention}. Use the same values on all servers.
  *
- * @param historyAge at least so much history stays; empty if its age does not matter
- * @param historyRevisions at least so many revisions stay; empty if their number does not matter.
- *     If both are empty, nothing is compacted before the quota nears
+ * @param historyAge the minimum age of retained history; empty for no rule by age
+ * @param historyRevisions the minimum number of retained revisions; empty for no rule by number. If
+ *     both are empty, nothing is compacted until usage nears the quota
  */
 public record SpaceSettings(
         long quotaBytes, Optional<Duration> historyAge, Optional<Long> historyRevisions) {

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What service account tokens say.
+ * The claims of service account tokens.
  *
- * @param issuer who signed them
- * @param audiences whom they are for that name nobody; empty: the issuer
- * @param extendsExpiration whether pods' tokens count for a year
- * @param keysUri where others fetch the keys; empty: at this server's advertised address
+ * @param issuer the issuer
+ * @param audiences the default audiences; empty for the issuer
+ * @param extendsExpiration whether pods' tokens are valid for a year
+ * @param keysUri the URL of the public keys; empty for this server's advertised address
  */
 public record TokenSettings(
         String issuer, List<String> audiences, boolean extendsExpiration, Optional<URI> keysUri) {

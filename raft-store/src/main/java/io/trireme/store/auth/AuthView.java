@@ -4,14 +4,14 @@ import java.util.Optional;
 
 /** Users and roles at one moment. */
 public interface AuthView {
-    /** The name of the role whose users may do all, and of the user who must exist. */
+    /** The name of the role that permits everything, and of the user that must exist. */
     String ROOT = "root";
 
-    /** Whether anybody is asked who they are. */
+    /** Whether authentication is enabled. */
     boolean enabled();
 
     Optional<AuthUser> findUser(String name);
 
-    /** What a user of this view may do by their roles; a role that does not exist gives nothing. */
+    /** A user's permissions from all of its roles. A role that does not exist grants nothing. */
     Grants grants(AuthUser user);
 }

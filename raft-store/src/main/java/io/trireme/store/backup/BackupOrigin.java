@@ -5,13 +5,12 @@ import static java.util.Objects.requireNonNull;
 import java.time.Instant;
 
 /**
- * Where a backup comes from.
+ * The origin of a backup.
  *
- * @param clusterId the cluster whose state it is
+ * @param clusterId the cluster whose state it holds
  * @param createdBy the member that wrote it
  * @param createdAt by that member's clock, to the millisecond
- * @param confirmed whether a quorum confirmed that all that was acknowledged before is in it; a
- *     member without a quorum knows only what it has
+ * @param confirmed whether a quorum confirmed that it has every write acknowledged before it
  */
 public record BackupOrigin(
         String clusterId, String createdBy, Instant createdAt, boolean confirmed) {

@@ -4,13 +4,12 @@ import io.trireme.store.ClusterVersion;
 import io.trireme.store.Revision;
 
 /**
- * What a backup is, once all of it was read or written.
+ * The summary of a backup that was read or written in full.
  *
- * @param revision of the last change in it
- * @param floor the compaction floor that the store had
+ * @param revision of its last change
+ * @param floor the store's compact revision
  * @param sizeBytes of the whole file
- * @param sha256 the file's checksum, in hexadecimal digits; two files with the same one hold the
- *     same
+ * @param sha256 the file's checksum, in hexadecimal
  * @param clusterVersion of the cluster, and of one that is restored from the file
  */
 public record BackupSummary(

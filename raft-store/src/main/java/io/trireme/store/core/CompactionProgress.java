@@ -6,12 +6,12 @@ import io.trireme.store.Revision;
 import java.nio.ByteBuffer;
 
 /**
- * How far a member has deleted what was compacted; each goes at its own pace.
+ * How far a member has deleted compacted history. Each member has its own progress.
  *
- * @param upTo the floor, or a revision below it, up to which all is deleted
- * @param begun of how many changes of the next revision the versions that they ended are deleted
- *     already; zero unless a step ended in the middle of it
- * @param freedBytes of all rows that were ever deleted so, as {@link StateSpace} counts them
+ * @param upTo the revision up to which everything is deleted; at most the compact revision
+ * @param begun the number of changes of the next revision whose previous versions are deleted; zero
+ *     unless a step stopped within that revision
+ * @param freedBytes of all rows that compaction has ever deleted, as {@link StateSpace} counts them
  */
 public record CompactionProgress(Revision upTo, int begun, long freedBytes) {
     private static final CompactionProgress NONE = new CompactionProgress(Revision.ZERO, 0, 0);

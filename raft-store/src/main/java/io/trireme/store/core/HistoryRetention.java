@@ -1,11 +1,11 @@
 package io.trireme.store.core;
 
-/** How much history stays when nobody compacts; etcd's auto-compaction. */
+/** How much history automatic compaction keeps, as in etcd. */
 public sealed interface HistoryRetention {
-    /** All of it, until somebody compacts or the quota nears. */
+    /** All history, until a client compacts or usage nears the quota. */
     record Everything() implements HistoryRetention {}
 
-    /** At least what was the present in the last while, and about a tenth more. */
+    /** At least the history of this period, and about a tenth more. */
     record Age(long atLeastMillis) implements HistoryRetention {
         private static final long MILLIS_MAX = 365L * 24 * 3_600 * 1_000;
 
@@ -17,7 +17,7 @@ public sealed interface HistoryRetention {
         }
     }
 
-    /** At least so many revisions before the present one, and about a tenth more. */
+    /** At least this many revisions before the current one, and about a tenth more. */
     record Revisions(long atLeast) implements HistoryRetention {
         public Revisions {
             if (atLeast < 1) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 public interface RowView extends AutoCloseable {
     Optional<Bytes> find(Bytes row);
 
-    /** The rows from {@code from} up to, but not with, {@code to}, in order. */
+    /** The rows from {@code from}, inclusive, to {@code to}, exclusive, in order. */
     RowCursor scan(Bytes from, Bytes to);
 
     @Override

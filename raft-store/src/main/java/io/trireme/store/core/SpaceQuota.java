@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the space that the state takes asks for. When the quota nears, most of the history is given
- * up; when it is reached, all of it, and an alarm refuses what takes space until there is some.
+ * The space quota. When usage nears it, most history is compacted. When usage reaches it, all
+ * history is compacted, and an alarm rejects writes that need space until space is free.
  *
  * @param bytes the quota, in bytes as {@link StateSpace} counts them
  */
 public record SpaceQuota(long bytes) {
-    /** The smallest quota: an entry of the log must be small beside it. */
+    /** The smallest quota. A log entry must be small compared with it. */
     public static final long BYTES_MIN = 1 << 20;
 
     /** etcd's default. */
     public static final SpaceQuota DEFAULT = new SpaceQuota(2L << 30);
 
-    /** As little history as one compaction leaves while there is space. */
+    /** The fewest revisions that one compaction keeps while there is free space. */
     static final long REVISIONS_KEPT = 1_000;
 
     public SpaceQuota {
@@ -31,10 +31,10 @@ public record SpaceQuota(long bytes) {
     }
 
     /**
-     * What a member holds.
+     * A member's usage and alarms.
      *
-     * @param deleted how far it has deleted what was compacted
-     * @param alarms those that are raised, by member
+     * @param deleted how far it has deleted compacted history
+     * @param alarms the raised alarms, by member
      */
     public record Holding(
             StateHead head, StateSpace space, CompactionProgress deleted, List<Alarm> alarms) {
@@ -73,7 +73,7 @@ public record SpaceQuota(long bytes) {
         return alarm.kind() == Alarm.Kind.NO_SPACE;
     }
 
-    /** What who leads has to say of alarms; one round may need several. */
+    /** The commands with which the leader raises or clears alarms; there may be several. */
     public List<Command> planAlarms(Holding holding, String self) {
         List<Command> commands = new ArrayList<>();
         if (holding.alarms().isEmpty() && isReached(holding.space())) {
@@ -107,7 +107,8 @@ public record SpaceQuota(long bytes) {
     }
 
     /**
-     * The floor that the space asks for; nothing while an earlier one is still being worked off.
+     * The revision to compact to for space; empty while an earlier compaction is still being
+     * deleted.
      */
     public Optional<Revision> planFloor(Holding holding) {
         StateHead head = holding.head();

@@ -6,14 +6,14 @@ import io.trireme.store.Revision;
 import java.nio.ByteBuffer;
 
 /**
- * The head of the state, one row.
+ * The state's metadata, stored in one row.
  *
  * @param revision of the last change
- * @param floor reads and watches below it answer compacted
- * @param entries how many entries were applied in all; orders the sessions by use
- * @param hash a running hash of all changed rows; equal on all members at an equal entry
- * @param alarms how many are raised
- * @param written the bytes of rows as if nothing that is compacted had been deleted yet
+ * @param floor the compact revision; reads and watches below it fail as compacted
+ * @param entries the number of applied entries; it orders the sessions by last use
+ * @param hash a running hash of all changed rows; equal on all members after the same entry
+ * @param alarms the number of raised alarms
+ * @param written the size of the rows, including compacted ones that have been deleted
  */
 public record StateHead(
         Revision revision,

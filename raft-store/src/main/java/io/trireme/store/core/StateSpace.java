@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The bytes of rows, each with its name and value as they are before any compression. Unlike the
- * size of files they are exact, the same on members that hold the same, and fall at the moment at
- * which a row is deleted. Rows of bounded number (sessions, attestations, the head) do not count.
+ * The size of the rows, as keys and values before compression. Unlike file sizes it is exact, equal
+ * on members with equal state, and drops as soon as a row is deleted. Rows of bounded number
+ * (sessions, attestations, the head) are not included.
  *
- * @param liveBytes of live versions and leases
- * @param historyBytes of ended versions and changes
+ * @param liveBytes of current versions and leases
+ * @param historyBytes of previous versions and changes
  */
 public record StateSpace(long liveBytes, long historyBytes) {
     static final StateSpace EMPTY = new StateSpace(0, 0);
 
-    /** What the rows take now, less what compaction has deleted here. */
+    /** The current size, without the rows that compaction has deleted on this member. */
     public static StateSpace read(RowView rows) {
         StateSpace written = StateHead.read(rows).written();
         long freed = CompactionProgress.read(rows).freedBytes();
@@ -31,7 +31,7 @@ public record StateSpace(long liveBytes, long historyBytes) {
         return (long) row.sizeBytes() + value.sizeBytes();
     }
 
-    /** After changes that are not written yet. */
+    /** The size after the pending changes. */
     StateSpace with(PendingRows rows) {
         long live = liveBytes;
         long history = historyBytes;

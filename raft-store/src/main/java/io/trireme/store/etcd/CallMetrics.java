@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 
 /**
- * How the methods of a door are called, as etcd counts it (by go-grpc-prometheus), so that its
- * dashboards and alerts fit. Only methods that the door has are counted: what a client makes up
- * adds no name.
+ * The call metrics of the etcd API, as etcd counts them (go-grpc-prometheus), so that its
+ * dashboards and alerts work. Only implemented methods are counted, so a client cannot add label
+ * values.
  */
 public final class CallMetrics {
     private final SortedMap<String, Counts> methods = new TreeMap<>();
@@ -38,14 +38,14 @@ public final class CallMetrics {
     }
 
     /**
-     * One method's calls since the door was opened.
+     * One method's calls since the server started.
      *
      * @param service as in {@code etcdserverpb.KV}
      * @param type {@code unary}, {@code client_stream}, {@code server_stream} or {@code
      *     bidi_stream}
-     * @param received messages of clients, one in each unary call
-     * @param handled calls that ended, by their code as Go spells it ({@code OK}, {@code
-     *     InvalidArgument}); {@code OK} is always there
+     * @param received messages from clients, one for each unary call
+     * @param handled completed calls, by their status code as Go spells it ({@code OK}, {@code
+     *     InvalidArgument}); {@code OK} is always present
      */
     public record MethodCalls(
             String service,
@@ -65,12 +65,12 @@ public final class CallMetrics {
         return methods.values().stream().map(Counts::read).toList();
     }
 
-    /** Of all messages of clients, uncompressed and without their frames. */
+    /** The size of all messages from clients, uncompressed and without framing. */
     public long receivedBytes() {
         return receivedBytes.sum();
     }
 
-    /** Of all messages to clients, likewise. */
+    /** The size of all messages to clients, uncompressed and without framing. */
     public long sentBytes() {
         return sentBytes.sum();
     }

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One member's door for etcd's clients.
+ * The configuration of one member's etcd API.
  *
- * @param clusterId the store's
- * @param bind where it listens; port 0 for any free one
- * @param clientUrls by member, where the doors of all members are reached; what a member list says
+ * @param clusterId the store's cluster id
+ * @param bind the listen address; port 0 selects a free port
+ * @param clientUrls the etcd API URL of each member, as reported in the member list
  */
 public record EtcdConfig(
         String clusterId,

@@ -7,15 +7,16 @@ import io.trireme.store.Transaction;
 import java.time.Duration;
 
 /**
- * Bounds of the door; when one is reached the call is refused, nothing grows.
+ * The limits of the etcd API. At a limit, calls are rejected.
  *
- * @param requestBytesMax the largest write; etcd's 1.5 MiB. Responses of a watch are cut there too,
- *     where a client allows it
- * @param operationsMax operations of a kind in one transaction; etcd's 128
- * @param callsPerConnectionMax calls that one connection may have open
- * @param watchesPerStreamMax watches of one stream; each is a thread
- * @param progressInterval how long a watch that asked for progress is left without a word
- * @param answerBytesMax what all answers to reads of keys that are not sent yet may take together
+ * @param requestBytesMax the largest write; etcd's 1.5 MiB. Watch responses are fragmented at this
+ *     size if the client allows it
+ * @param operationsMax operations of one kind in a transaction; etcd's 128
+ * @param callsPerConnectionMax concurrent calls on one connection
+ * @param watchesPerStreamMax watches on one stream; each has a thread
+ * @param progressInterval the time between progress notifications of an idle watch that requested
+ *     them
+ * @param answerBytesMax the total size of range responses that are not sent yet
  */
 public record EtcdLimits(
         int requestBytesMax,
@@ -24,7 +25,7 @@ public record EtcdLimits(
         int watchesPerStreamMax,
         Duration progressInterval,
         long answerBytesMax) {
-    /** With it, and what the log adds, a write fits into an entry. */
+    /** The highest request limit at which a write, with the log's overhead, fits into an entry. */
     public static final int REQUEST_BYTES_LIMIT = 3 << 20;
 
     /** Requests up to so many times too large are read, to be refused in etcd's words. */
@@ -53,7 +54,7 @@ public record EtcdLimits(
         }
     }
 
-    /** What is larger is cut off by gRPC, in its own words. */
+    /** The size above which gRPC itself rejects a message. */
     int messageBytesMax() {
         return READ_ANYWAY * requestBytesMax;
     }
@@ -68,7 +69,7 @@ public record EtcdLimits(
                 answerBytesMax);
     }
 
-    /** Of writes. */
+    /** Returns a copy with other limits for writes. */
     public EtcdLimits withRequests(int bytesMax, int operationsMax) {
         return new EtcdLimits(
                 bytesMax,

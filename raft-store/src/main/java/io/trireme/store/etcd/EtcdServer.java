@@ -26,9 +26,7 @@ import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLException;
 
-/**
- * One member's door for etcd's clients. The store is the caller's, to open before and close after.
- */
+/** One member's etcd API. The caller opens the store before it, and closes the store after it. */
 public final class EtcdServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
 
@@ -60,9 +58,9 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Listens.
+     * Starts listening.
      *
-     * @throws EtcdStartException if a PEM file cannot be read, or the address is taken
+     * @throws EtcdStartException if a PEM file cannot be read, or the address is in use
      */
     public static EtcdServer open(EtcdConfig config, Store store) {
         var door = new DoorServices(config, store, InstantSource.system(), System::nanoTime);
@@ -133,17 +131,20 @@ public final class EtcdServer implements AutoCloseable {
                         .build());
     }
 
-    /** Where it listens. */
+    /** The listen address. */
     public InetSocketAddress address() {
         return (InetSocketAddress) server.getListenSockets().getFirst();
     }
 
-    /** What its clients asked. */
+    /** The metrics of its calls. */
     public CallMetrics metrics() {
         return metrics;
     }
 
-    /** Takes no more calls, ends those that wait, gives others a moment, and cuts the rest. */
+    /**
+     * Stops accepting calls, cancels those that wait, gives the others a moment to complete, and
+     * then closes the connections.
+     */
     @Override
     public void close() {
         vigil.close();

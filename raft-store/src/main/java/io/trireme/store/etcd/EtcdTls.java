@@ -5,11 +5,12 @@ import static java.util.Objects.requireNonNull;
 import java.nio.file.Path;
 
 /**
- * PEM files of the door. Whoever holds a certificate of this CA may read and write the whole store
- * until users and roles count, and its operators after that too, so the CA signs nothing else.
+ * The PEM files of the etcd API. Until authentication is enabled, any certificate of this CA may
+ * read and write the whole store, and an operator's certificate may do so afterwards too. The CA
+ * must therefore sign nothing else.
  *
- * @param authority the certificate of the CA that clients must have a certificate of
- * @param certificate the member's own, for server use, naming the hosts it is reached by
+ * @param authority the certificate of the CA that signs client certificates
+ * @param certificate the member's serving certificate, with the names of its hosts
  * @param key the certificate's key, PKCS #8
  */
 public record EtcdTls(Path authority, Path certificate, Path key) {

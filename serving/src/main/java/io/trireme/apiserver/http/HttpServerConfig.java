@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Where the server listens and what it lets clients use.
+ * The listen address, TLS files and limits of an HTTP server.
  *
- * @param address port 0 takes a free one
+ * @param address port 0 selects a free port
  */
 public record HttpServerConfig(InetSocketAddress address, TlsFiles tls, Limits limits) {
     public HttpServerConfig {
@@ -26,7 +26,7 @@ public record HttpServerConfig(InetSocketAddress address, TlsFiles tls, Limits l
      *
      * @param certificate the server's chain, its own certificate first
      * @param key PKCS#8, not encrypted
-     * @param clientCa who signs client certificates; without it none is asked for
+     * @param clientCa the CA of client certificates; without it, none is requested
      */
     public record TlsFiles(Path certificate, Path key, Optional<Path> clientCa) {
         public TlsFiles {
@@ -37,20 +37,19 @@ public record HttpServerConfig(InetSocketAddress address, TlsFiles tls, Limits l
     }
 
     /**
-     * What is hit says so: connections above the limit are closed at once, streams refused by
-     * HTTP/2, headers 431, bodies 413, total body bytes 429.
+     * The server's limits. Excess connections are closed at once and excess streams are rejected by
+     * HTTP/2. Large headers get 431, large bodies 413, and bodies over the total budget 429.
      *
-     * @param streamsMax requests at a time on one HTTP/2 connection
-     * @param headerBytesMax of one request, and of its first line
+     * @param streamsMax concurrent requests on one HTTP/2 connection
+     * @param headerBytesMax of one request, and of its request line
      * @param bodyBytesMax of one request
-     * @param bodyBytesTotalMax of all requests being read or answered; small bodies may exceed it
-     *     by an eighth
+     * @param bodyBytesTotalMax of all requests in progress; small bodies may exceed it by an eighth
      * @param handshakeMax how long a client's TLS handshake may take
      * @param idleMax how long a connection may stay without a request, whatever else it sends
      * @param readMax how long a request may take from its first byte to its last
-     * @param stallMax how long a client may take no byte of a reply
-     * @param drainMax how long a closing server waits for requests that run
-     * @param keepAlive when a client counts as vanished
+     * @param stallMax how long a client may read nothing of a response
+     * @param drainMax how long a closing server waits for requests in progress
+     * @param keepAlive when a silent client is considered dead
      */
     public record Limits(
             int connectionsMax,
@@ -95,12 +94,12 @@ public record HttpServerConfig(InetSocketAddress address, TlsFiles tls, Limits l
             }
         }
 
-        /** These limits, to be changed before they are built again. */
+        /** Returns a builder that starts with these limits. */
         public Builder toBuilder() {
             return new Builder(this);
         }
 
-        /** Limits in the making; used by one thread. */
+        /** Builds limits; not thread-safe. */
         public static final class Builder {
             private int connectionsMax;
             private final int streamsMax;

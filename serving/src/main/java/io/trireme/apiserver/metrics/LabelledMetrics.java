@@ -42,7 +42,7 @@ public final class LabelledMetrics implements MetricSource {
         metrics.forEach(metric -> metric.print(text));
     }
 
-    /** Only grows. */
+    /** A counter, which only increases. */
     public static final class Counter {
         private final Family<LongAdder> family;
 
@@ -71,7 +71,7 @@ public final class LabelledMetrics implements MetricSource {
         }
     }
 
-    /** Goes up and down. */
+    /** A gauge, which can increase and decrease. */
     public static final class Gauge {
         private final Family<AtomicLong> family;
 
@@ -83,7 +83,7 @@ public final class LabelledMetrics implements MetricSource {
             family.child(values).addAndGet(change);
         }
 
-        /** The value under fixed labels, for who changes it often. */
+        /** The value for fixed labels, for a caller that updates it often. */
         public AtomicLong of(String... values) {
             return family.child(values);
         }

@@ -16,7 +16,7 @@ public final class PrometheusText {
 
     private PrometheusText() {}
 
-    /** Everything that a server measures, its own process included. */
+    /** All metrics of a server, including those of its process. */
     public static String of(
             LabelledMetrics labelled, MetricRegistry registry, List<MetricSource> sources) {
         var text = new PrometheusText();

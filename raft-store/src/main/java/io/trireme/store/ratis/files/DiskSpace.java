@@ -1,8 +1,8 @@
 package io.trireme.store.ratis.files;
 
 /**
- * What the disk of a data folder has.
+ * The space on the disk of a data directory.
  *
- * @param freeBytes what this process may still write
+ * @param freeBytes the bytes that this process may still write
  */
 public record DiskSpace(long freeBytes, long sizeBytes) {}

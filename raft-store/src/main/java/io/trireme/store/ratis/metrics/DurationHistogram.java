@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts durations by size, in buckets whose upper bounds double. Any thread may observe and read;
- * a reading during an observation may hold it in the counts and not yet in the sum.
+ * A histogram of durations whose bucket bounds double. It is thread-safe; a concurrent reading may
+ * include an observation in the counts but not yet in the sum.
  */
 public final class DurationHistogram {
     private static final double NANOS_PER_SECOND = 1e9;
@@ -17,7 +17,7 @@ public final class DurationHistogram {
 
     /**
      * @param first the smallest upper bound
-     * @param size how many bounds there are; longer durations are counted beyond the last
+     * @param size the number of bounds; longer durations go into a last, unbounded bucket
      */
     DurationHistogram(Duration first, int size) {
         boundsNanos = new long[size];
@@ -36,7 +36,7 @@ public final class DurationHistogram {
         sumNanos.add(nanos);
     }
 
-    /** Runs an action and counts how long it took, also when it throws. */
+    /** Runs an action and records its duration, also when it throws. */
     public void time(Runnable action) {
         long start = System.nanoTime();
         try {
@@ -55,7 +55,7 @@ public final class DurationHistogram {
         return seconds;
     }
 
-    /** How many fell into each bucket alone, one more than there are bounds. */
+    /** The count of each bucket, not cumulative; there is one more than there are bounds. */
     public long[] counts() {
         long[] copy = new long[counts.length()];
         for (int i = 0; i < copy.length; i++) {

@@ -13,8 +13,8 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * What one member counts since it was opened, as far as etcd has a name for it; {@code StoreStatus}
- * holds the rest. Buckets are etcd's, so that its dashboards and alerts fit.
+ * A member's metrics that have a name in etcd, since it was opened; {@code StoreStatus} has the
+ * rest. The buckets are etcd's, so that its dashboards and alerts work.
  */
 public final class StoreMetrics {
     private static final Duration DISK_BOUND_FIRST = Duration.ofMillis(1);
@@ -34,9 +34,9 @@ public final class StoreMetrics {
     private final SortedMap<String, DurationHistogram> roundTrips = new ConcurrentSkipListMap<>();
 
     /**
-     * @param registry takes what has no name in etcd, Ratis' own metrics too
-     * @param watches how many watches are open
-     * @param disk what the data folder's disk has
+     * @param registry receives the metrics that etcd lacks, including Ratis' own
+     * @param watches the number of open watches
+     * @param disk the space on the data directory's disk
      */
     public StoreMetrics(MetricRegistry registry, IntSupplier watches, Supplier<DiskSpace> disk) {
         this.registry = registry;
@@ -73,17 +73,17 @@ public final class StoreMetrics {
                 peer, _ -> new DurationHistogram(TRIP_BOUND_FIRST, TRIP_BOUNDS));
     }
 
-    /** How often this member learned of a leader that it did not know to lead before. */
+    /** The number of leader changes that this member has seen. */
     public long leaderChanges() {
         return leaderChanges.sum();
     }
 
-    /** Commands of callers here that wait for their outcome, in the log or before it. */
+    /** Local proposals that wait for their outcome, in the log or before it. */
     public long proposalsPending() {
         return proposalsPending.sum();
     }
 
-    /** Commands of callers here that got no outcome: no leader, no quorum, out of time. */
+    /** Local proposals that failed for lack of a leader or a quorum, or timed out. */
     public long proposalsFailed() {
         return proposalsFailed.sum();
     }
@@ -93,7 +93,7 @@ public final class StoreMetrics {
         return watches.getAsInt();
     }
 
-    /** What the disk of the data folder has now. */
+    /** The current space on the data directory's disk. */
     public DiskSpace disk() {
         return disk.get();
     }
@@ -109,8 +109,8 @@ public final class StoreMetrics {
     }
 
     /**
-     * From a heartbeat to its answer, by the peer's id; only a leader sends them, and peers that
-     * never had one are left out.
+     * The time from a heartbeat to its response, by peer id. Only a leader sends heartbeats, and
+     * peers that never got one are omitted.
      */
     public SortedMap<String, DurationHistogram> roundTrips() {
         return Collections.unmodifiableSortedMap(roundTrips);
