@@ -76,8 +76,7 @@ public final class ExplainCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description =
-                    "ask the local cluster in this directory (default: .trireme beside the trireme script)")
+            description = "ask the local cluster in this directory (default: that of trireme up)")
     private Optional<Path> directory = Optional.empty();
 
     @Option(
