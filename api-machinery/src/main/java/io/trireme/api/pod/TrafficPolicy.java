@@ -96,13 +96,6 @@ public record TrafficPolicy(
                 : List.of();
     }
 
-    /** The uid by which a node knows a pod. For a mirror pod, it is the static pod's. */
-    public static String nodeUidOf(Pod pod) {
-        return pod.getMetadata()
-                .getAnnotations()
-                .getOrDefault("kubernetes.io/config.mirror", pod.getMetadata().getUid());
-    }
-
     public boolean selects(Pod pod) {
         return namespace.equals(pod.getMetadata().getNamespace())
                 && pods.matches(pod.getMetadata().getLabels());

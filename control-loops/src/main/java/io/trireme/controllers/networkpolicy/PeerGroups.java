@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.trireme.api.pod.PeerGroup;
+import io.trireme.api.pod.PodOrigin;
 import io.trireme.api.pod.TrafficPolicy;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
@@ -76,11 +77,7 @@ final class PeerGroups {
             for (int port : ports(group, pod)) {
                 TrafficPolicy.addressesOf(pod).stream()
                         .filter(this::isPublishable)
-                        .forEach(
-                                ip ->
-                                        members.add(
-                                                new Member(
-                                                        ip, port, TrafficPolicy.nodeUidOf(pod))));
+                        .forEach(ip -> members.add(new Member(ip, port, PodOrigin.nodeUid(pod))));
             }
         }
         return members;

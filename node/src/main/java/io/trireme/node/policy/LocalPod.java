@@ -1,6 +1,7 @@
 package io.trireme.node.policy;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodOrigin;
 import io.trireme.api.pod.TrafficPolicy;
 import io.trireme.node.linux.IpPrefix;
 
@@ -38,7 +39,7 @@ record LocalPod(Pod pod, List<InetAddress> addresses) {
         for (Pod pod : stored) {
             // The labels of a mirror pod can be edited; those of its manifest count. Any user can
             // create a mirror pod that names any uid, so it must not replace that pod.
-            String nodeUid = TrafficPolicy.nodeUidOf(pod);
+            String nodeUid = PodOrigin.nodeUid(pod);
             boolean superseded =
                     !nodeUid.equals(pod.getMetadata().getUid()) && reportedUids.contains(nodeUid);
             if (TrafficPolicy.canSelect(pod) && !superseded) {

@@ -2,6 +2,7 @@ package io.trireme.apiserver.registry.admission;
 
 import io.trireme.api.GroupResource;
 import io.trireme.api.kinds.Fields;
+import io.trireme.api.pod.PodOrigin;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.registry.object.Clock;
 
@@ -97,10 +98,7 @@ public final class PodServiceAccount implements Admission {
 
     private static boolean isMirror(AdmissionRequest request) {
         return Fields.has(
-                request.object().orElseThrow(),
-                "metadata",
-                "annotations",
-                "kubernetes.io/config.mirror");
+                request.object().orElseThrow(), "metadata", "annotations", PodOrigin.MIRROR);
     }
 
     /** A node creates its mirror pods, and must not gain access to credentials through them. */

@@ -12,13 +12,13 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
+import io.trireme.api.pod.PodOrigin;
 import io.trireme.api.text.GoText;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.node.NodeContext;
-import io.trireme.node.kubelet.pod.PodOrigin;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
 
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.trireme.node.kubelet.pod;
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodOrigin;
 
 /** The importance of a pod to its node. */
 public final class PodPriority {

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.trireme.api.pod.PodOrigin;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
@@ -12,7 +13,6 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.retry.RestartingThread;
-import io.trireme.node.kubelet.pod.PodOrigin;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

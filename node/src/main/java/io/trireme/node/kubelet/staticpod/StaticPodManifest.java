@@ -10,12 +10,12 @@ import io.trireme.api.codec.ObjectDecoder;
 import io.trireme.api.kinds.KindRules;
 import io.trireme.api.kinds.pod.PodRules;
 import io.trireme.api.names.Names;
+import io.trireme.api.pod.PodOrigin;
 import io.trireme.api.schema.SchemaCatalog;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.status.FieldError;
 import io.trireme.api.text.TextFiles;
 import io.trireme.client.json.ObjectCodec;
-import io.trireme.node.kubelet.pod.PodOrigin;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;

@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** The node's resource usage, read from the kernel and the runtime. Any thread may call it. */
-public final class NodeStatistics implements SummaryProvider, AutoCloseable {
+public final class NodeStatistics implements AutoCloseable {
     /**
      * The sources of the statistics.
      *
@@ -55,7 +55,14 @@ public final class NodeStatistics implements SummaryProvider, AutoCloseable {
         this.directoryUsage = new DirectoryUsage(clock, nanoTime);
     }
 
-    @Override
+    /**
+     * Reads the current usage. CPU, memory and the free space of file systems are fresh; the sizes
+     * of directories (volumes, logs, writable layers) can be a minute old. What cannot be measured
+     * is left out: without the container runtime there are no writable layers and no image file
+     * system.
+     *
+     * @throws IOException if the node's own usage cannot be read
+     */
     public Summary summary() throws IOException, InterruptedException {
         Instant now = clock.instant();
         var runtime = new RuntimeSurvey(sources.runtime());

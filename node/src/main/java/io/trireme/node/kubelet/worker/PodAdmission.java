@@ -4,13 +4,13 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.trireme.api.pod.Amounts;
+import io.trireme.api.pod.PodOrigin;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.PodControl;
 import io.trireme.node.kubelet.pod.AdmissionPlan;
-import io.trireme.node.kubelet.pod.PodOrigin;
 import io.trireme.node.kubelet.pod.Problem;
 import io.trireme.node.kubelet.pod.Termination;
 

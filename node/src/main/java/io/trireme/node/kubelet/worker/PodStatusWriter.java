@@ -2,6 +2,7 @@ package io.trireme.node.kubelet.worker;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.trireme.api.pod.PodOrigin;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
@@ -10,7 +11,6 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.queue.ReconcileLoop;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.node.NodeContext;
-import io.trireme.node.kubelet.pod.PodOrigin;
 import io.trireme.node.kubelet.pod.PodStatusPlan;
 
 import org.slf4j.Logger;

@@ -2,11 +2,11 @@ package io.trireme.node.kubelet.worker;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodOrigin;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.json.ObjectCodec;
-import io.trireme.node.kubelet.pod.PodOrigin;
 import io.trireme.node.kubelet.staticpod.ManifestDirectory;
 import io.trireme.node.kubelet.staticpod.MirrorPods;
 import io.trireme.node.task.Deadline;

@@ -9,9 +9,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Taint;
+import io.trireme.api.pod.PodOrigin;
 import io.trireme.api.pod.Tolerations;
 import io.trireme.client.ObjectKey;
-import io.trireme.node.kubelet.pod.PodOrigin;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

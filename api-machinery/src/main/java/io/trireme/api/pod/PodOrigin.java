@@ -1,4 +1,4 @@
-package io.trireme.node.kubelet.pod;
+package io.trireme.api.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
 
