@@ -4,8 +4,8 @@ import io.trireme.chaos.scenario.Fault;
 import io.trireme.chaos.scenario.Loss;
 import io.trireme.chaos.scenario.Scenario;
 import io.trireme.chaos.scenario.ScenarioContext;
-import io.trireme.chaos.target.Action;
-import io.trireme.chaos.target.Target;
+import io.trireme.chaos.targets.Action;
+import io.trireme.chaos.targets.Target;
 
 import java.util.List;
 import java.util.Optional;

@@ -5,10 +5,10 @@ import io.trireme.chaos.scenario.Fault;
 import io.trireme.chaos.scenario.Loss;
 import io.trireme.chaos.scenario.Scenario;
 import io.trireme.chaos.scenario.ScenarioContext;
-import io.trireme.chaos.target.Action;
-import io.trireme.chaos.target.ClusterApi;
-import io.trireme.chaos.target.Role;
-import io.trireme.chaos.target.Target;
+import io.trireme.chaos.targets.Action;
+import io.trireme.chaos.targets.ClusterApi;
+import io.trireme.chaos.targets.Role;
+import io.trireme.chaos.targets.Target;
 
 import tools.jackson.databind.JsonNode;
 

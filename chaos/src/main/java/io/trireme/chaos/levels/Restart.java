@@ -4,7 +4,7 @@ import io.trireme.chaos.scenario.Fault;
 import io.trireme.chaos.scenario.Loss;
 import io.trireme.chaos.scenario.Scenario;
 import io.trireme.chaos.scenario.ScenarioContext;
-import io.trireme.chaos.target.Action;
+import io.trireme.chaos.targets.Action;
 
 import java.io.IOException;
 import java.util.List;

@@ -8,11 +8,11 @@ import io.trireme.chaos.report.CheckResult;
 import io.trireme.chaos.scenario.Scenario;
 import io.trireme.chaos.scenario.ScenarioContext;
 import io.trireme.chaos.scenario.ScenarioFailure;
-import io.trireme.chaos.target.Action;
-import io.trireme.chaos.target.ClusterApi;
-import io.trireme.chaos.target.Command;
-import io.trireme.chaos.target.NotRunException;
-import io.trireme.chaos.target.ScratchCluster;
+import io.trireme.chaos.targets.Action;
+import io.trireme.chaos.targets.ClusterApi;
+import io.trireme.chaos.targets.Command;
+import io.trireme.chaos.targets.NotRunException;
+import io.trireme.chaos.targets.ScratchCluster;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ListOptions;
 

@@ -2,7 +2,7 @@ package io.trireme.chaos.levels;
 
 import io.trireme.chaos.scenario.Loss;
 import io.trireme.chaos.scenario.Scenario;
-import io.trireme.chaos.target.Role;
+import io.trireme.chaos.targets.Role;
 
 import java.util.List;
 

@@ -8,12 +8,12 @@ import io.trireme.chaos.scenario.Scenario;
 import io.trireme.chaos.scenario.ScenarioRun;
 import io.trireme.chaos.scenario.Session;
 import io.trireme.chaos.scenario.Waiting;
-import io.trireme.chaos.target.Cleanup;
-import io.trireme.chaos.target.ClusterApi;
-import io.trireme.chaos.target.Launcher;
-import io.trireme.chaos.target.LocalTarget;
-import io.trireme.chaos.target.NotRunException;
-import io.trireme.chaos.target.Target;
+import io.trireme.chaos.targets.Cleanup;
+import io.trireme.chaos.targets.ClusterApi;
+import io.trireme.chaos.targets.Launcher;
+import io.trireme.chaos.targets.LocalTarget;
+import io.trireme.chaos.targets.NotRunException;
+import io.trireme.chaos.targets.Target;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.trireme.chaos.run;
 
 import io.trireme.chaos.levels.Scenarios;
 import io.trireme.chaos.scenario.Scenario;
-import io.trireme.chaos.target.Action;
-import io.trireme.chaos.target.CommandTarget;
-import io.trireme.chaos.target.Target;
+import io.trireme.chaos.targets.Action;
+import io.trireme.chaos.targets.CommandTarget;
+import io.trireme.chaos.targets.Target;
 
 import java.util.ArrayList;
 import java.util.EnumSet;

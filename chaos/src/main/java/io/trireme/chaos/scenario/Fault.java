@@ -4,9 +4,9 @@ import io.trireme.chaos.report.FaultResult;
 import io.trireme.chaos.report.Measured;
 import io.trireme.chaos.report.Outage;
 import io.trireme.chaos.scenario.Measurements.Window;
-import io.trireme.chaos.target.Cleanup;
-import io.trireme.chaos.target.NotRunException;
-import io.trireme.chaos.target.ServerState;
+import io.trireme.chaos.targets.Cleanup;
+import io.trireme.chaos.targets.NotRunException;
+import io.trireme.chaos.targets.ServerState;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.trireme.chaos.scenario;
 
 import io.trireme.chaos.report.FaultResult.Kind;
-import io.trireme.chaos.target.Action;
+import io.trireme.chaos.targets.Action;
 
 import java.util.List;
 

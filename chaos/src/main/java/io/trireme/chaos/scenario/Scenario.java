@@ -1,7 +1,7 @@
 package io.trireme.chaos.scenario;
 
-import io.trireme.chaos.target.Action;
-import io.trireme.chaos.target.Target;
+import io.trireme.chaos.targets.Action;
+import io.trireme.chaos.targets.Target;
 
 import java.io.IOException;
 import java.util.List;
@@ -30,7 +30,7 @@ public interface Scenario {
      * cluster is whole, and checks the history.
      *
      * @throws ScenarioFailure if the cluster broke a promise
-     * @throws io.trireme.chaos.target.NotRunException if the test itself did not work
+     * @throws io.trireme.chaos.targets.NotRunException if the test itself did not work
      */
     void run(ScenarioContext context) throws IOException, InterruptedException;
 

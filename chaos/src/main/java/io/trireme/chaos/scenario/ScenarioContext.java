@@ -3,12 +3,12 @@ package io.trireme.chaos.scenario;
 import io.trireme.chaos.report.CheckResult;
 import io.trireme.chaos.report.FaultResult;
 import io.trireme.chaos.report.Measured;
-import io.trireme.chaos.target.Cleanup;
-import io.trireme.chaos.target.ClusterApi;
-import io.trireme.chaos.target.NotRunException;
-import io.trireme.chaos.target.Role;
-import io.trireme.chaos.target.ScratchCluster;
-import io.trireme.chaos.target.Target;
+import io.trireme.chaos.targets.Cleanup;
+import io.trireme.chaos.targets.ClusterApi;
+import io.trireme.chaos.targets.NotRunException;
+import io.trireme.chaos.targets.Role;
+import io.trireme.chaos.targets.ScratchCluster;
+import io.trireme.chaos.targets.Target;
 import io.trireme.client.ApiClient;
 
 import java.io.IOException;

@@ -6,8 +6,8 @@ import io.trireme.chaos.report.Operations;
 import io.trireme.chaos.report.Sample;
 import io.trireme.chaos.report.ScenarioResult;
 import io.trireme.chaos.report.Verdict;
-import io.trireme.chaos.target.Cleanup;
-import io.trireme.chaos.target.NotRunException;
+import io.trireme.chaos.targets.Cleanup;
+import io.trireme.chaos.targets.NotRunException;
 
 import java.io.IOException;
 import java.time.Duration;

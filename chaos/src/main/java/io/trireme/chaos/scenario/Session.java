@@ -1,9 +1,9 @@
 package io.trireme.chaos.scenario;
 
-import io.trireme.chaos.target.Cleanup;
-import io.trireme.chaos.target.ClusterApi;
-import io.trireme.chaos.target.Launcher;
-import io.trireme.chaos.target.Target;
+import io.trireme.chaos.targets.Cleanup;
+import io.trireme.chaos.targets.ClusterApi;
+import io.trireme.chaos.targets.Launcher;
+import io.trireme.chaos.targets.Target;
 
 import java.time.Duration;
 import java.util.function.Consumer;

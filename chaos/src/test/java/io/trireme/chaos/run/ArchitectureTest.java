@@ -29,5 +29,5 @@ final class ArchitectureTest {
                     .resideInAnyPackage("..chaos.linear", "..chaos.history", "..chaos.report")
                     .should()
                     .dependOnClassesThat()
-                    .resideInAnyPackage("..chaos.target", "..chaos.scenario", "..chaos.run");
+                    .resideInAnyPackage("..chaos.targets", "..chaos.scenario", "..chaos.run");
 }

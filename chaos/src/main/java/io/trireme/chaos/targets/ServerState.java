@@ -1,4 +1,4 @@
-package io.trireme.chaos.target;
+package io.trireme.chaos.targets;
 
 import tools.jackson.databind.JsonNode;
 

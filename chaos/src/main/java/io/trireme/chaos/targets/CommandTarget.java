@@ -1,7 +1,7 @@
-package io.trireme.chaos.target;
+package io.trireme.chaos.targets;
 
 import io.trireme.chaos.history.Endpoints;
-import io.trireme.chaos.target.TargetFile.Machine;
+import io.trireme.chaos.targets.TargetFile.Machine;
 import io.trireme.client.http.HttpTransportConfig;
 
 import java.net.URI;

@@ -1,4 +1,4 @@
-package io.trireme.chaos.target;
+package io.trireme.chaos.targets;
 
 /** A function that one server leads at a time. */
 public enum Role {

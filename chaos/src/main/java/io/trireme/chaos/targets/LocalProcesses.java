@@ -1,4 +1,4 @@
-package io.trireme.chaos.target;
+package io.trireme.chaos.targets;
 
 import java.io.IOException;
 import java.nio.file.Files;

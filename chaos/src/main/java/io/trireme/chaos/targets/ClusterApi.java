@@ -1,4 +1,4 @@
-package io.trireme.chaos.target;
+package io.trireme.chaos.targets;
 
 import io.trireme.chaos.history.Endpoints;
 import io.trireme.client.ApiCall;

@@ -1,4 +1,4 @@
-package io.trireme.chaos.target;
+package io.trireme.chaos.targets;
 
 /** A problem with the test itself, such as a failed command. It says nothing about the cluster. */
 public final class NotRunException extends RuntimeException {

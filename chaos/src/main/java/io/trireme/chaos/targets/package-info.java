@@ -3,7 +3,7 @@
  * trireme} launcher for a local cluster, and the user's commands for real machines.
  *
  * <p>An action ignores interrupts and always has a timeout, so a repair never overtakes the fault
- * that it undoes. A target keeps no record of its faults; {@link io.trireme.chaos.target.Cleanup}
+ * that it undoes. A target keeps no record of its faults; {@link io.trireme.chaos.targets.Cleanup}
  * does.
  */
-package io.trireme.chaos.target;
+package io.trireme.chaos.targets;
