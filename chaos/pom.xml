@@ -13,6 +13,6 @@
   <dependencies>
     <dependency><groupId>io.trireme</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
+    <dependency><groupId>io.trireme</groupId><artifactId>api-machinery</artifactId></dependency>
   </dependencies>
 </project>

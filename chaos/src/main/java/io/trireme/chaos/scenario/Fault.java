@@ -54,13 +54,7 @@ public final class Fault {
 
     void cause(Loss loss) throws InterruptedException {
         for (String server : servers) {
-            pids.put(
-                    server,
-                    session.cluster()
-                            .findState(server)
-                            .orElseThrow(
-                                    () -> new NotRunException(server + " is down before the fault"))
-                            .pid());
+            pids.put(server, session.cluster().requireState(server).pid());
         }
         announce();
         for (String server : servers) {

@@ -26,8 +26,8 @@ public final class ClusterApi implements AutoCloseable {
     public static final String LEADERS = "/trireme/v1/leaders";
 
     private static final String STATUS = "/trireme/v1/status";
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(90);
 
     /** While clients write, some entries are always on their way to some server. */
@@ -36,35 +36,46 @@ public final class ClusterApi implements AutoCloseable {
     private final Endpoints endpoints;
     private final List<HttpTransport> transports = new ArrayList<>();
     private final Map<String, ApiClient> servers = new TreeMap<>();
+    private final Map<String, ApiClient> statusClients = new TreeMap<>();
     private final ApiClient balancer;
 
     public ClusterApi(Endpoints endpoints) {
         this.endpoints = endpoints;
-        endpoints.servers().forEach((name, address) -> servers.put(name, connect(address)));
-        this.balancer = connect(endpoints.balancer());
+        for (var server : endpoints.servers().entrySet()) {
+            servers.put(server.getKey(), connect(server.getValue(), CALL_TIMEOUT));
+            statusClients.put(server.getKey(), connect(server.getValue(), STATUS_TIMEOUT));
+        }
+        this.balancer = connect(endpoints.balancer(), CALL_TIMEOUT);
     }
 
-    private ApiClient connect(URI address) {
+    private ApiClient connect(URI address, Duration timeout) {
         var transport =
                 new HttpTransport(
                         HttpTransportConfig.of(List.of(address), endpoints.tls())
-                                .withLimits(CONNECT_TIMEOUT, CALL_TIMEOUT, IDLE_TIMEOUT));
+                                .withLimits(timeout, timeout, IDLE_TIMEOUT));
         transports.add(transport);
         return new ApiClient(transport).withUserAgent("trireme-chaos");
     }
 
-    /** The client of one server, with a timeout of 3 s for each call. */
+    /** The client of one server, with a timeout of 15 s for each call. */
     public ApiClient of(String server) {
         return servers.get(server);
     }
 
-    /** A server's state; empty if it does not respond. */
+    /** A server's state; empty if it does not respond within 2 s. */
     public Optional<ServerState> findState(String server) throws InterruptedException {
         try {
-            return Optional.of(ServerState.parse(read(of(server), STATUS)));
+            return Optional.of(ServerState.parse(read(statusClients.get(server), STATUS)));
         } catch (ApiUnreachableException _) {
             return Optional.empty();
         }
+    }
+
+    /**
+     * @throws ApiUnreachableException if the server does not respond
+     */
+    public ServerState requireState(String server) throws InterruptedException {
+        return ServerState.parse(read(of(server), STATUS));
     }
 
     /**
@@ -80,7 +91,7 @@ public final class ClusterApi implements AutoCloseable {
         try {
             for (String server : servers.keySet()) {
                 asked = server + " at " + endpoints.servers().get(server);
-                var state = ServerState.parse(read(of(server), STATUS));
+                ServerState state = requireState(server);
                 states.add(state);
                 Optional<String> problem = problemOf(server, state, states.getFirst());
                 if (problem.isPresent()) {

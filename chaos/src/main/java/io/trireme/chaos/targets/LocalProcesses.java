@@ -46,7 +46,9 @@ record LocalProcesses(Path cluster) {
         // The shell's built-in kill, since a minimal system has no program of that name.
         var line = new ArrayList<>(List.of("sh", "-c", "kill -s \"$@\"", "sh", signal));
         processes.forEach(process -> line.add(Long.toString(process.pid())));
-        new Command("kill -" + signal, line, Map.of(), cluster, EXIT_TIMEOUT).run().requireSuccess();
+        new Command("kill -" + signal, line, Map.of(), cluster, EXIT_TIMEOUT)
+                .run()
+                .requireSuccess();
     }
 
     /** Sends a signal and waits until the processes have exited. */

@@ -159,7 +159,8 @@ public final class LocalTarget implements Target {
                 processes.end("TERM", server);
                 up();
             }
-            case RENEW_CERTIFICATES -> launcher.run(directory, "certificates renew", config(server)).requireSuccess();
+            case RENEW_CERTIFICATES ->
+                    launcher.run(directory, "certificates renew", config(server)).requireSuccess();
             case REPLACE_MEMBER -> replaceMember(server);
             case BACKUP -> throw new IllegalArgumentException("a backup needs a file");
         }
@@ -203,7 +204,8 @@ public final class LocalTarget implements Target {
 
     @Override
     public void backUp(String server, Path file) {
-        // Without --config, the command would leave a copy of the encryption key beside the cluster.
+        // Without --config, the command would leave a copy of the encryption key beside the
+        // cluster.
         launcher.run(directory, "store backup", config(server), file.toString()).requireSuccess();
     }
 
