@@ -1,5 +1,6 @@
 package io.trireme.chaos;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,15 +13,18 @@ import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.cluster.SharedCluster;
 import io.trireme.chaos.history.Workload;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * {@code kill -9} of the server that leads the log, then of the one that leads the controllers,
- * while clients work and {@code kubectl rollout status} follows a rollout.
+ * {@code kill -9} of the server that leads the log, or of the one that leads the controllers, while
+ * clients work and {@code kubectl rollout status} follows a rollout.
  */
 @ExtendWith(SharedCluster.class)
 final class LeaderLossChaosIT {
@@ -28,27 +32,39 @@ final class LeaderLossChaosIT {
     private static final Duration ROLLOUT_LIMIT = Duration.ofMinutes(2);
     private static final int REPLICAS = 4;
     private static final int WRITES_MIN = 100;
-    private static final String NAMESPACE = "leader-loss";
     private static final String CONTROLLERS = "controller-manager";
 
     @Test
-    void nothingAcknowledgedIsLostAndRolloutsFinishWhicheverLeaderIsKilled(RunningCluster cluster)
+    @Tag("chaos")
+    void nothingIsLostAndRolloutsFinishWhenTheRaftLeaderIsKilled(RunningCluster cluster)
             throws Exception {
-        var kubectl = kubectl(cluster);
-        roll(kubectl, 1).requireRolledOut();
-        try (var workload = Workload.start(cluster.endpoints(), NAMESPACE, "kept")) {
-            var faults = new Faults(cluster, kubectl, workload);
-            var whole = whole(cluster);
-            String raftLeader = whole.raftLeader().orElseThrow();
-            whole = faults.killDuringRollout("Raft leader", raftLeader, 2, whole);
-            String controllers = whole.holder(CONTROLLERS).orElseThrow();
-            faults.killDuringRollout(CONTROLLERS, controllers, 3, whole);
+        killDuringRollout(cluster, "raft", ClusterState::raftLeader);
+    }
 
+    @Test
+    void nothingIsLostAndRolloutsFinishWhenTheControllersLeaderIsKilled(RunningCluster cluster)
+            throws Exception {
+        killDuringRollout(cluster, CONTROLLERS, state -> state.holder(CONTROLLERS));
+    }
+
+    private static void killDuringRollout(
+            RunningCluster cluster, String role, Function<ClusterState, Optional<String>> leader)
+            throws Exception {
+        String namespace = "leader-loss-" + role;
+        var kubectl = kubectl(cluster, namespace);
+        roll(kubectl, 1).requireRolledOut();
+        long started = System.nanoTime();
+        try (var workload = Workload.start(cluster.endpoints(), namespace, "kept")) {
+            var whole = whole(cluster);
+            new Faults(cluster, kubectl, namespace, workload)
+                    .killDuringRollout(role, leader.apply(whole).orElseThrow(), whole);
+
+            await().atMost(LIMIT).until(() -> workload.acknowledgedSince(started) >= WRITES_MIN);
             var verdict = workload.judge();
             verdict.summary().forEach(System.out::println);
             verdict.requireKept(WRITES_MIN);
         }
-        kubectl.run("delete", "namespace", NAMESPACE, "--wait=false").requireSuccess();
+        kubectl.run("delete", "namespace", namespace, "--wait=false").requireSuccess();
     }
 
     private static ClusterState whole(RunningCluster cluster) throws Exception {
@@ -56,19 +72,15 @@ final class LeaderLossChaosIT {
     }
 
     /** What is done to a cluster while a workload goes on. */
-    private record Faults(RunningCluster cluster, Kubectl kubectl, Workload workload) {
-        /**
-         * @param version of the image that the rollout brings
-         * @param before the cluster's state now
-         * @return its state when all servers are there again and none is behind
-         */
-        ClusterState killDuringRollout(String role, String server, int version, ClusterState before)
-                throws Exception {
-            try (var rollout = roll(kubectl, version)) {
+    private record Faults(
+            RunningCluster cluster, Kubectl kubectl, String namespace, Workload workload) {
+        /** Returns when the cluster is whole again. */
+        void killDuringRollout(String role, String server, ClusterState before) throws Exception {
+            try (var rollout = roll(kubectl, 2)) {
                 rollout.awaitUnderWay();
                 var outage = new WorkloadOutage(workload, System.nanoTime());
                 cluster.kill(server);
-                try (var probe = RoleProbe.start(cluster, NAMESPACE, "after-" + version)) {
+                try (var probe = RoleProbe.start(cluster, namespace, "after")) {
                     outage.awaitEnd(LIMIT);
                     var roles = probe.await(LIMIT);
                     rollout.requireRolledOut();
@@ -83,7 +95,7 @@ final class LeaderLossChaosIT {
             }
             assertStatusTellsOfTheLoss(cluster, server, before);
             cluster.restart();
-            return whole(cluster);
+            whole(cluster);
         }
     }
 
@@ -124,11 +136,11 @@ final class LeaderLossChaosIT {
         return state.server(server).raft().orElseThrow().term();
     }
 
-    private static Kubectl kubectl(RunningCluster cluster)
+    private static Kubectl kubectl(RunningCluster cluster, String namespace)
             throws IOException, InterruptedException {
         var kubectl = cluster.kubectl();
-        kubectl.runWithInput(Manifests.namespace(NAMESPACE), "apply", "-f", "-").requireSuccess();
-        return kubectl.inNamespace(NAMESPACE);
+        kubectl.runWithInput(Manifests.namespace(namespace), "apply", "-f", "-").requireSuccess();
+        return kubectl.inNamespace(namespace);
     }
 
     /** Changes the Deployment's image and follows the rollout. */
