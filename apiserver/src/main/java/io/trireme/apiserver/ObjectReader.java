@@ -50,6 +50,12 @@ public interface ObjectReader {
      */
     Optional<ObjectNode> find(GroupResource resource, String namespace, String name);
 
+    /** The resourceVersion of an object, whose body need not be read for it. */
+    default Optional<String> findVersion(GroupResource resource, String namespace, String name) {
+        return find(resource, namespace, name)
+                .map(object -> object.at("/metadata/resourceVersion").asString(""));
+    }
+
     /**
      * Calls a listener after each change (or batch of changes) of a resource, until the returned
      * subscription is closed. The listener runs on the cache's thread, so it must only record the

@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
  * @param name of the object; for a list or watch, the name in its field selector, if any
  * @param path as in the request
  * @param parts the path's segments, beginning with the resource
+ * @param nonResourceWatch whether it watches one of Trireme's own paths; its verb is still get
  */
 public record RequestInfo(
         boolean resourceRequest,
@@ -37,7 +38,10 @@ public record RequestInfo(
         String subresource,
         String name,
         String path,
-        List<String> parts) {
+        List<String> parts,
+        boolean nonResourceWatch) {
+    private static final List<String> WATCHABLE_PATHS =
+            List.of("/trireme/v1/cluster", "/trireme/v1/events");
     private static final List<String> NAMESPACE_SUBRESOURCES = List.of("status", "finalize");
     private static final Pattern STREAM =
             Pattern.compile(
@@ -50,6 +54,39 @@ public record RequestInfo(
     public RequestInfo {
         requireNonNull(verb, "verb");
         parts = List.copyOf(parts);
+    }
+
+    /** Any request but a watch of a non-resource path. */
+    public RequestInfo(
+            boolean resourceRequest,
+            String verb,
+            String apiPrefix,
+            String group,
+            String version,
+            String namespace,
+            String resource,
+            String subresource,
+            String name,
+            String path,
+            List<String> parts) {
+        this(
+                resourceRequest,
+                verb,
+                apiPrefix,
+                group,
+                version,
+                namespace,
+                resource,
+                subresource,
+                name,
+                path,
+                parts,
+                false);
+    }
+
+    /** Whether this is a watch, of a resource or of one of Trireme's own paths. */
+    public boolean isWatch() {
+        return verb.equals("watch") || nonResourceWatch;
     }
 
     public GroupVersion groupVersion() {
@@ -65,7 +102,7 @@ public record RequestInfo(
      * limit.
      */
     public boolean longRunning() {
-        return verb.equals("watch")
+        return isWatch()
                 || verb.equals("proxy")
                 || (resourceRequest && ENDLESS_SUBRESOURCES.contains(subresource));
     }
@@ -120,7 +157,10 @@ public record RequestInfo(
                 "",
                 "",
                 request.path(),
-                List.of());
+                List.of(),
+                request.method().equals("GET")
+                        && WATCHABLE_PATHS.contains(request.path())
+                        && request.query().flag("watch"));
     }
 
     private static RequestInfo resource(

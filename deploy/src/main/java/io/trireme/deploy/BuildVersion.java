@@ -8,6 +8,8 @@ import java.util.List;
 
 /** The output of {@code --version}: the release and the commit that was built. */
 final class BuildVersion implements IVersionProvider {
+    static final String RELEASE = "0.1.0";
+
     /** Maven writes the first file in a clone, and {@code git archive} fills in the second. */
     private static final List<String> COMMIT_FILES =
             List.of("clone-commit.txt", "archive-commit.txt");
@@ -16,7 +18,9 @@ final class BuildVersion implements IVersionProvider {
 
     @Override
     public String[] getVersion() throws IOException {
-        return new String[] {"trireme 0.1.0 (Kubernetes API v1.36)", "commit " + commit()};
+        return new String[] {
+            "trireme " + RELEASE + " (Kubernetes API v1.36)", "commit " + commit()
+        };
     }
 
     private static String commit() throws IOException {

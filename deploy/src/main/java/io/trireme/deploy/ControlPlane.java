@@ -41,9 +41,12 @@ import io.trireme.deploy.roles.Roles;
 import io.trireme.deploy.roles.Succession;
 import io.trireme.deploy.scheduling.BuiltInScheduler;
 import io.trireme.deploy.scheduling.ExplainRoute;
+import io.trireme.deploy.status.ClusterMonitor;
+import io.trireme.deploy.status.ClusterRoutes;
 import io.trireme.deploy.status.ElectedLeases;
 import io.trireme.deploy.status.EtcdCallMetrics;
 import io.trireme.deploy.status.EtcdMetrics;
+import io.trireme.deploy.status.OwnReport;
 import io.trireme.deploy.status.StatusRoutes;
 import io.trireme.deploy.status.StoreReadiness;
 import io.trireme.deploy.status.VersionMetrics;
@@ -123,7 +126,8 @@ public final class ControlPlane implements AutoCloseable {
                                 new VersionMetrics(store),
                                 certificates.metrics()));
         scheduler.metrics().ifPresent(sources::add);
-        sources.add(parts.add(ScheduledBackups.start(config, store, clock)));
+        var backups = parts.add(ScheduledBackups.start(config, store, clock));
+        sources.add(backups);
         config.etcd()
                 .map(door -> parts.add(EtcdServer.open(etcdConfig(config, door), store)))
                 .ifPresent(
@@ -148,20 +152,6 @@ public final class ControlPlane implements AutoCloseable {
                         .thenAccept(cause -> roleStopped("the watch cache stopped", cause));
         List<Readiness> ready = List.of(new StoreReadiness(store), resources.readiness());
         BooleanSupplier leadsLog = () -> store.status().role() == StoreStatus.Role.LEADER;
-        var ownRoutes =
-                new ExplainRoute(
-                        scheduler,
-                        resources.reader(),
-                        resources.authorizer(),
-                        new SecretsRoutes(encryption)
-                                .before(
-                                        new StatusRoutes(
-                                                config.name(),
-                                                store,
-                                                resources.reader(),
-                                                ready,
-                                                encryption::plaintextReason,
-                                                clock)));
         var kubelets =
                 new KubeletClient(
                         registryConfig.others().kubelets(), registryConfig.others().upstream());
@@ -170,6 +160,32 @@ public final class ControlPlane implements AutoCloseable {
         var monitoring =
                 new MonitoringRoutes(
                         config.apiAdvertise(), store.members(), resources.reader(), kubelets);
+        var report = new OwnReport(config, BuildVersion.RELEASE, store, certificates, backups);
+        var monitor =
+                parts.add(
+                        new ClusterMonitor(
+                                new ClusterMonitor.Parts(
+                                        store,
+                                        report,
+                                        resources.reader(),
+                                        monitoring::findApi,
+                                        clock,
+                                        random)));
+        var status =
+                new ClusterRoutes(monitor)
+                        .before(
+                                new StatusRoutes(
+                                        config.name(),
+                                        store,
+                                        monitor,
+                                        ready,
+                                        encryption::plaintextReason));
+        var ownRoutes =
+                new ExplainRoute(
+                        scheduler,
+                        resources.reader(),
+                        resources.authorizer(),
+                        new SecretsRoutes(encryption).before(status));
         var system = new CompletableFuture<ApiClient>();
         var joins =
                 new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);
@@ -210,6 +226,7 @@ public final class ControlPlane implements AutoCloseable {
 
         certificates.onChange(config.apiCertificate(), api::reloadTls);
         parts.add(certificates).start();
+        monitor.start(api::failingChecks);
         virtualIp.holdWhile(api::ready);
 
         var leases = new ElectedLeases(resources.reader());

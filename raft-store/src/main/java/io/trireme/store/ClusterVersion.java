@@ -12,6 +12,9 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
     /** Introduces {@link Store#erase} and encrypted values. */
     public static final ClusterVersion ENCRYPTION = new ClusterVersion(2);
 
+    /** Introduces status reports between members. */
+    public static final ClusterVersion REPORTS = new ClusterVersion(2);
+
     /** The lowest version that this build can run at. */
     public static final ClusterVersion OLDEST = INITIAL;
 

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param self this member's id
  * @param leader the leader's id, if one is known
  * @param lastContact the time since the last contact with a quorum (on the leader) or with the
- *     leader (on a follower)
+ *     leader (on others); since the start if there was none
  * @param appliedIndex the index of the last log entry that this member has applied
  * @param lag the number of committed entries that this member knows of and has not applied
  * @param fault one sentence on why this member stopped itself; empty on a healthy member

@@ -59,7 +59,7 @@ final class ConcurrencyLimit {
      */
     Permit enterSetup(FlowControl.Route route, ApiRequest request, RequestInfo info, User user)
             throws InterruptedException {
-        return info.verb().equals("watch") ? route.acquire(request, info, user) : Permit.NONE;
+        return info.isWatch() ? route.acquire(request, info, user) : Permit.NONE;
     }
 
     /** Administrators and the built-in leaders can watch even when others have used the limit. */

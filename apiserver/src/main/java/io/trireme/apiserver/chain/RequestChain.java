@@ -237,7 +237,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
 
     /** A watch's reply begins within the deadline; what is passed on has none. */
     private static boolean endless(RequestInfo info) {
-        return info.longRunning() && !info.verb().equals("watch");
+        return info.longRunning() && !info.isWatch();
     }
 
     /** The request carries its name on, so that logs and replies agree on it. */

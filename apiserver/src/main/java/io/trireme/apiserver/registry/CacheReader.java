@@ -47,8 +47,18 @@ record CacheReader(Map<GroupResource, WatchCache> caches) implements ObjectReade
 
     @Override
     public Optional<ObjectNode> find(GroupResource resource, String namespace, String name) {
-        String path = namespace.isEmpty() ? name : namespace + "/" + name;
-        return cache(resource).find(path).flatMap(StoredObject::findTree);
+        return cache(resource).find(path(namespace, name)).flatMap(StoredObject::findTree);
+    }
+
+    @Override
+    public Optional<String> findVersion(GroupResource resource, String namespace, String name) {
+        return cache(resource)
+                .find(path(namespace, name))
+                .map(object -> Long.toString(object.revision().value()));
+    }
+
+    private static String path(String namespace, String name) {
+        return namespace.isEmpty() ? name : namespace + "/" + name;
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A server's backup schedule and its metrics. The schedule continues across restarts. */
@@ -41,6 +42,7 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
 
     private volatile Instant lastSuccess = Instant.EPOCH;
     private volatile boolean sealed;
+    private volatile boolean failing;
     private volatile boolean closed;
 
     ScheduledBackups(ServerConfig config, BackupTask task, InstantSource clock) {
@@ -111,11 +113,13 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
         try {
             file = task.run(now);
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            failing = true;
             fail("backup failed", e);
             return shortPause();
         }
         sealed = seal(file);
         lastSuccess = now;
+        failing = false;
         log.atInfo().addKeyValue("file", file).log("backup written and verified");
         try {
             directory.retain(config.backups().retention(), file);
@@ -146,6 +150,20 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
                     .addKeyValue("reason", cause)
                     .log(message);
         }
+    }
+
+    public boolean isScheduled() {
+        return interval.isPositive();
+    }
+
+    /** The time of the last verified backup. */
+    public Optional<Instant> findLast() {
+        return Optional.of(lastSuccess).filter(time -> time.isAfter(Instant.EPOCH));
+    }
+
+    /** Whether the last attempt failed. */
+    public boolean isFailing() {
+        return failing;
     }
 
     private Duration shortPause() {

@@ -12,6 +12,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -39,6 +40,10 @@ final class CertificateExpiry implements MetricSource {
         var soon = new TreeMap<>(expiries);
         soon.values().removeIf(end -> end.isAfter(limit));
         return soon;
+    }
+
+    Optional<Instant> findEarliest() {
+        return expiries.values().stream().min(Comparator.naturalOrder());
     }
 
     void warn(Instant now) {

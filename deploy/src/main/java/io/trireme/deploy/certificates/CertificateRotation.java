@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -36,6 +37,8 @@ public final class CertificateRotation implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread =
             Thread.ofVirtual().name("certificate-rotation").unstarted(this::run);
+
+    private volatile boolean renewable;
 
     private CertificateRotation(ServerConfig config, InstantSource clock) {
         this.config = config;
@@ -89,6 +92,30 @@ public final class CertificateRotation implements AutoCloseable {
         return expiry;
     }
 
+    /** The earliest expiry among the certificates in use, those of the CAs included. */
+    public Optional<Instant> findExpiry() {
+        return expiry.findEarliest();
+    }
+
+    /** Whether this server could renew all of its certificates at the last check. */
+    public boolean isRenewable() {
+        return renewable;
+    }
+
+    private boolean checkRenewable() {
+        try {
+            for (var renewal : CertificateRenewal.of(config)) {
+                if (renewal.findObstacle().isPresent()) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException | RuntimeException e) {
+            log.atDebug().setCause(e).log("cannot check whether certificates can be renewed");
+            return false;
+        }
+    }
+
     public void start() {
         thread.start();
     }
@@ -104,6 +131,7 @@ public final class CertificateRotation implements AutoCloseable {
             do {
                 if (polls % RENEWAL_POLLS == 0) {
                     renewDue(config, clock.instant());
+                    renewable = checkRenewable();
                 }
                 reload();
                 if (polls++ % WARNING_POLLS == 0) {

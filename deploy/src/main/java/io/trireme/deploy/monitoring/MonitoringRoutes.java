@@ -85,7 +85,7 @@ public record MonitoringRoutes(
     }
 
     /** A server that has no Lease is expected beside its store member, at this server's port. */
-    private Optional<HostPort> findApi(Members.Member member) {
+    public Optional<HostPort> findApi(Members.Member member) {
         Optional<HostPort> advertised =
                 objects.find(LEASES, "kube-system", IdentityLease.name(member.id()))
                         .map(lease -> lease.at("/metadata/annotations"))

@@ -61,7 +61,7 @@ public record ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseS
 
     private static boolean leadsQuorum(ServerStatus.Raft raft) {
         return raft.role().equals("leader")
-                && raft.lastContact().compareTo(QuorumContact.SILENCE_MAX) <= 0;
+                && raft.lastContact().compareTo(ClusterView.SILENCE_MAX) <= 0;
     }
 
     /** False if no leader responded and a server whose state is unknown may be one. */

@@ -9,10 +9,11 @@ import io.trireme.election.Leadership;
 import tools.jackson.databind.JsonNode;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,7 +21,7 @@ import java.util.TreeMap;
 public final class ElectedLeases {
     static final String NAMESPACE = "kube-system";
 
-    private static final GroupResource LEASES = new GroupResource("coordination.k8s.io", "leases");
+    static final GroupResource LEASES = new GroupResource("coordination.k8s.io", "leases");
     private static final SortedMap<String, String> NAME_BY_ROLE =
             Collections.unmodifiableSortedMap(
                     new TreeMap<>(
@@ -58,18 +59,6 @@ public final class ElectedLeases {
                     Duration.ofSeconds(spec.path("leaseDurationSeconds").asInt(0)),
                     spec.path("leaseTransitions").asInt(0));
         }
-
-        /**
-         * Whether the holder has not renewed it in time, and so leads no more: it died, or is cut
-         * off, and nobody has taken over yet. Compares the holder's clock with the caller's, as is
-         * good enough to be shown; candidates never do.
-         */
-        boolean isLapsed(Instant now) {
-            return !holder.isEmpty()
-                    && Times.parse(renewed)
-                            .filter(last -> last.plus(duration).isBefore(now))
-                            .isPresent();
-        }
     }
 
     /** The Leases that servers compete for: an external scheduler's is not among them. */
@@ -79,6 +68,13 @@ public final class ElectedLeases {
             leases.remove("scheduler");
         }
         return leases.values();
+    }
+
+    /** Their resource versions, which are cheap to read. */
+    List<Optional<String>> versions() {
+        return NAME_BY_ROLE.values().stream()
+                .map(name -> objects.findVersion(LEASES, NAMESPACE, name))
+                .toList();
     }
 
     /** By role; without those that nobody has led yet. */

@@ -70,7 +70,7 @@ interface ServerDiscovery {
             ServerConfig config, HostPort own, StatusClient client) throws InterruptedException {
         JsonNode answer;
         try {
-            answer = client.get(own, StatusRoutes.MEMBERS);
+            answer = client.get(own, ClusterRoutes.MEMBERS);
         } catch (IOException _) {
             // Its own line of the status will say why.
             return Membership.peers(config);

@@ -107,7 +107,7 @@ public final class StatusReader implements AutoCloseable {
     public SortedMap<String, Boolean> voters(ServerStatus server)
             throws IOException, InterruptedException {
         var voters = new TreeMap<String, Boolean>();
-        for (JsonNode member : client.get(api(server), StatusRoutes.MEMBERS).path("members")) {
+        for (JsonNode member : client.get(api(server), ClusterRoutes.MEMBERS).path("members")) {
             voters.put(
                     member.path("name").asString(""),
                     !member.path("role").asString("").equals("learner"));

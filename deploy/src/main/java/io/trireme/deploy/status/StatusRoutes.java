@@ -9,13 +9,10 @@ import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
-import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
-import io.trireme.apiserver.registry.object.FenceTokens;
 import io.trireme.store.ClusterVersion;
-import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
 import io.trireme.store.VersionOutcome;
@@ -26,8 +23,6 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -35,42 +30,33 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * {@code GET /trireme/v1/…}: {@code status}, this server as it sees itself; {@code leaders} and
- * {@code members}, the cluster as it sees it. All from memory, so that each server answers without
- * a quorum too, and says so. Guarded by RBAC as non-resource paths: the ClusterRole {@code
- * trireme:operator} may read them. {@code POST /trireme/v1/upgrade} raises the cluster version.
+ * {@code GET /trireme/v1/status}: this server as it sees itself, from memory, so with or without a
+ * quorum. {@code POST /trireme/v1/upgrade} raises the cluster version.
  */
 public final class StatusRoutes implements ApiHandler {
     static final String STATUS = "/trireme/v1/status";
 
     private static final Logger log = LoggerFactory.getLogger(StatusRoutes.class);
-    private static final String LEADERS = "/trireme/v1/leaders";
     static final String UPGRADE = "/trireme/v1/upgrade";
-    static final String MEMBERS = "/trireme/v1/members";
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final String name;
     private final Store store;
-    private final ElectedLeases leases;
-    private final FenceTokens tokens;
+    private final ClusterObserver observer;
     private final List<Readiness> ready;
     private final Supplier<String> plaintextReason;
-    private final InstantSource clock;
 
     public StatusRoutes(
             String name,
             Store store,
-            ObjectReader objects,
+            ClusterMonitor monitor,
             List<Readiness> ready,
-            Supplier<String> plaintextReason,
-            InstantSource clock) {
+            Supplier<String> plaintextReason) {
         this.name = requireNonNull(name, "name");
         this.store = requireNonNull(store, "store");
-        this.leases = new ElectedLeases(objects);
-        this.tokens = new FenceTokens(store);
+        this.observer = monitor.observer();
         this.ready = List.copyOf(ready);
         this.plaintextReason = requireNonNull(plaintextReason, "plaintextReason");
-        this.clock = requireNonNull(clock, "clock");
     }
 
     @Override
@@ -81,27 +67,14 @@ public final class StatusRoutes implements ApiHandler {
             }
             return reply(finishUpgrade());
         }
-        ObjectNode document =
-                switch (request.path()) {
-                    case STATUS -> status();
-                    case LEADERS ->
-                            LeadershipDocuments.leaders(
-                                    name,
-                                    store.status(),
-                                    leases.byRole(),
-                                    this::token,
-                                    clock.instant());
-                    case MEMBERS ->
-                            LeadershipDocuments.members(
-                                    name, store.status(), store.members().all(), clock.instant());
-                    case String path ->
-                            throw new ApiStatusException(
-                                    ApiStatus.notFound(new GroupResource("", "paths"), path));
-                };
+        if (!request.path().equals(STATUS)) {
+            throw new ApiStatusException(
+                    ApiStatus.notFound(new GroupResource("", "paths"), request.path()));
+        }
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             throw new ApiStatusException(ApiStatus.methodNotAllowed());
         }
-        return reply(document);
+        return reply(status());
     }
 
     private ObjectNode finishUpgrade() {
@@ -131,16 +104,6 @@ public final class StatusRoutes implements ApiHandler {
                 JSON.writeValueAsBytes(document));
     }
 
-    /** A member that starts or stops has none to read, and the rest is worth telling. */
-    private Optional<Revision> token(String lease) {
-        try {
-            return tokens.find(ElectedLeases.NAMESPACE, lease);
-        } catch (StoreException e) {
-            log.atDebug().addKeyValue("lease", lease).setCause(e).log("token cannot be read");
-            return Optional.empty();
-        }
-    }
-
     private ObjectNode status() {
         var status = store.status();
         ObjectNode root = JSON.createObjectNode();
@@ -153,11 +116,7 @@ public final class StatusRoutes implements ApiHandler {
         root.put("clusterVersion", store.clusterVersion().value());
         root.put("secretsUnencrypted", plaintextReason.get());
         var activities = root.putArray("activities");
-        store.activities()
-                .forEach(
-                        one ->
-                                activities.add(
-                                        one.name().toLowerCase(Locale.ROOT).replace('_', '-')));
+        store.activities().forEach(one -> activities.add(OwnReport.label(one)));
         root.putObject("raft")
                 .put("role", status.role().name().toLowerCase(Locale.ROOT))
                 .put("term", status.term())
@@ -168,16 +127,14 @@ public final class StatusRoutes implements ApiHandler {
                 .put("revision", status.revision().value())
                 .put("full", !store.space().alarms().isEmpty());
         var elected = root.putObject("leases");
-        Instant now = clock.instant();
-        leases.byRole()
-                .forEach(
-                        (role, lease) ->
-                                elected.putObject(role)
-                                        .put("holder", lease.holder())
-                                        .put("lapsed", lease.isLapsed(now))
-                                        .put("since", lease.since())
-                                        .put("renewed", lease.renewed())
-                                        .put("transitions", lease.transitions()));
+        for (LeaseView one : observer.leases()) {
+            elected.putObject(one.role())
+                    .put("holder", one.lease().holder())
+                    .put("lapsed", one.isLapsed())
+                    .put("since", one.lease().since())
+                    .put("renewed", one.lease().renewed())
+                    .put("transitions", one.lease().transitions());
+        }
         return root;
     }
 

@@ -56,7 +56,7 @@ public final class StoreReadiness implements Readiness {
                     + status.term()
                     + "); a quorum of the servers may be down";
         }
-        if (status.lastContact().compareTo(QuorumContact.SILENCE_MAX) > 0) {
+        if (status.lastContact().compareTo(ClusterView.SILENCE_MAX) > 0) {
             return "no contact with "
                     + (status.role() == StoreStatus.Role.LEADER ? "a quorum" : "the leader")
                     + " for "

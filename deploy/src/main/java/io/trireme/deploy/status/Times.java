@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Times of the API as text, and ages as kubectl writes them. */
@@ -15,6 +16,15 @@ final class Times {
         } catch (DateTimeParseException _) {
             return Optional.empty();
         }
+    }
+
+    /** For a JSON field, where unknown is null. */
+    static Double seconds(Optional<Duration> age) {
+        return age.map(known -> (double) known.toMillis() / 1e3).orElse(null);
+    }
+
+    static String text(Duration duration) {
+        return String.format(Locale.ROOT, "%.1f s", (double) duration.toMillis() / 1e3);
     }
 
     static String age(Instant since, Instant now) {

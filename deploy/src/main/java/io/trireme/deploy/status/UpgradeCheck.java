@@ -16,7 +16,7 @@ import java.util.SortedMap;
  */
 public record UpgradeCheck(String server, List<String> problems, List<String> notes) {
     /** As for the promotion of a learner. */
-    private static final long LAG_MAX_ENTRIES = 200;
+    static final long LAG_MAX_ENTRIES = 200;
 
     public boolean safe() {
         return problems.isEmpty();
@@ -75,7 +75,7 @@ public record UpgradeCheck(String server, List<String> problems, List<String> no
         return new UpgradeCheck(server, problems, notes);
     }
 
-    private static String inProgress(String activity) {
+    static String inProgress(String activity) {
         return "a " + activity.replace('-', ' ') + " is in progress";
     }
 

@@ -18,12 +18,14 @@ import io.trireme.store.ratis.leader.DivisionChannel;
 import io.trireme.store.ratis.leader.DivisionStandings;
 import io.trireme.store.ratis.leader.Followers;
 import io.trireme.store.ratis.leader.LeaderChannel;
+import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.leader.OwnDivision;
 import io.trireme.store.ratis.leader.Standings;
 import io.trireme.store.ratis.membership.Admission;
 import io.trireme.store.ratis.membership.GroupAdmin;
 import io.trireme.store.ratis.membership.GroupStatus;
 import io.trireme.store.ratis.membership.MemberChangeGuard;
+import io.trireme.store.ratis.membership.PeerReports;
 import io.trireme.store.ratis.membership.PeerVersions;
 import io.trireme.store.ratis.membership.ReplicatedMembers;
 import io.trireme.store.ratis.metrics.RatisMetrics;
@@ -73,6 +75,8 @@ final class RaftMember implements AutoCloseable {
     private final Leadership leadership;
     private final PeerVersions versions;
     private final MemberChangeGuard changes;
+    private final PeerReports reports;
+    private final LeaderHistory history;
 
     private RaftMember(OwnDivision own, MemberStart start, RpcParts rpc, AutoCloseable metrics) {
         this.own = own;
@@ -81,7 +85,7 @@ final class RaftMember implements AutoCloseable {
         this.start = start;
         this.metrics = metrics;
         StoreTimeouts timeouts = start.config().timeouts();
-        this.status = new GroupStatus(own, timeouts.electionTimeoutMin().toMillis());
+        this.status = new GroupStatus(own, rpc.history(), timeouts.electionTimeoutMin().toMillis());
         this.client = ClientId.randomId();
         this.peers = rpc.peers();
         this.admin = new GroupAdmin(server, group, rpc.changes(), rpc.peers(), timeouts.attempt());
@@ -96,6 +100,8 @@ final class RaftMember implements AutoCloseable {
         this.standings = new DivisionStandings(own, channel, rpc.peers(), timeouts.attempt());
         this.versions = rpc.versions();
         this.changes = rpc.changes();
+        this.reports = rpc.reports();
+        this.history = rpc.history();
         this.members = new ReplicatedMembers(admin, channel, status::peers, versions, timeouts);
         this.leadership = new Leadership(own, status, client);
     }
@@ -117,6 +123,11 @@ final class RaftMember implements AutoCloseable {
         RpcParts rpc =
                 RpcParts.of(config, storeMetrics, folder::clusterVersion, folder.isFounder());
         AutoCloseable metrics = RatisMetrics.attach(config.self(), storeMetrics);
+        Runnable changed =
+                () -> {
+                    rpc.signal().signal();
+                    rpc.history().changed();
+                };
         RaftServer server = null;
         try {
             if (start.hasLog()) {
@@ -132,8 +143,7 @@ final class RaftMember implements AutoCloseable {
                                     start.hasLog()
                                             ? RaftStorage.StartupOption.RECOVER
                                             : RaftStorage.StartupOption.FORMAT)
-                            .setStateMachine(
-                                    stateMachine.apply(rpc.followers(), rpc.signal()::signal))
+                            .setStateMachine(stateMachine.apply(rpc.followers(), changed))
                             .build();
             server.start();
             if (!start.hasLog() && !start.waits()) {
@@ -211,6 +221,14 @@ final class RaftMember implements AutoCloseable {
         return versions;
     }
 
+    PeerReports reports() {
+        return reports;
+    }
+
+    LeaderHistory history() {
+        return history;
+    }
+
     MemberChangeGuard changes() {
         return changes;
     }
@@ -271,6 +289,7 @@ final class RaftMember implements AutoCloseable {
 
     @Override
     public void close() {
+        reports.close();
         peers.close();
         Closing.logged(server);
         Closing.logged(metrics);

@@ -46,8 +46,10 @@ import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.DiskFullException;
 import io.trireme.store.ratis.leader.EntryDelivery;
+import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.leader.Proposer;
 import io.trireme.store.ratis.leader.ReadIndex;
+import io.trireme.store.ratis.membership.PeerReports;
 import io.trireme.store.ratis.metrics.StoreMetrics;
 import io.trireme.store.ratis.rows.AuthCache;
 import io.trireme.store.ratis.rows.RocksRows;
@@ -420,6 +422,16 @@ public final class RatisStore implements Store {
      */
     public CompletableFuture<Void> ping(String id) {
         return member.ping(id);
+    }
+
+    /** Returns the channel for status reports between the members' programs. */
+    public PeerReports reports() {
+        return member.reports();
+    }
+
+    /** Returns this member's last contact with a quorum, and how the last leadership ended. */
+    public LeaderHistory leaderHistory() {
+        return member.history();
     }
 
     /** Returns this member's metrics; {@link #status} has the other values of etcd's metrics. */

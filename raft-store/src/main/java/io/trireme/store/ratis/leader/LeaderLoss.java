@@ -49,10 +49,12 @@ public final class LeaderLoss {
 
     private final String self;
     private final LeaderSignal signal;
+    private final LeaderHistory history;
     private final AtomicBoolean looking = new AtomicBoolean();
     private volatile OwnDivision own;
 
-    public LeaderLoss(StoreConfig config, LeaderSignal signal) {
+    public LeaderLoss(StoreConfig config, LeaderSignal signal, LeaderHistory history) {
+        this.history = history;
         this.self = config.self();
         this.signal = signal;
     }
@@ -78,6 +80,7 @@ public final class LeaderLoss {
             if (peer != null
                     && stands(now.isFollower(), now.getLeaderId(), leader)
                     && refuses(NetUtils.createSocketAddr(peer.getAddress()), seen)) {
+                history.ended(leader.toString(), LeaderHistory.Cause.PROCESS_EXIT);
                 int turn = new CandidateOrder(own).ahead(leader);
                 signal.await(seen, TimeUnit.MILLISECONDS.toNanos(TURN_MILLIS * turn));
                 elect(leader);

@@ -88,7 +88,10 @@ public final class Proposer implements AutoCloseable {
         }
         metrics.proposalBegan();
         try {
-            return await(submit(commands, size));
+            long start = System.nanoTime();
+            List<CommandOutcome> outcomes = await(submit(commands, size));
+            metrics.proposalApplied(System.nanoTime() - start);
+            return outcomes;
         } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
             metrics.proposalFailed();
             throw e;

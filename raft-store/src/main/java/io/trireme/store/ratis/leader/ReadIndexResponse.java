@@ -33,7 +33,8 @@ import java.util.stream.Stream;
  *     not do: a follower may have applied more, and shown it to a reader
  * @param voters who votes; two sets while members are changed, each with a majority of its own
  */
-record ReadIndexResponse(long term, boolean leads, long committed, List<Set<String>> voters) {
+public record ReadIndexResponse(
+        long term, boolean leads, long committed, List<Set<String>> voters) {
 
     /** How a member stands now. */
     static ReadIndexResponse of(RaftServer.Division division) {
@@ -109,7 +110,7 @@ record ReadIndexResponse(long term, boolean leads, long committed, List<Set<Stri
         return out.toBytes();
     }
 
-    static ReadIndexResponse decode(Bytes bytes) {
+    public static ReadIndexResponse decode(Bytes bytes) {
         var in = new ByteReader(bytes);
         long term = in.readLong();
         boolean leads = in.readByte() == 1;

@@ -5,6 +5,7 @@ import static java.util.Comparator.comparingLong;
 
 import io.trireme.store.StoreStatus;
 import io.trireme.store.core.StateHead;
+import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.leader.OwnDivision;
 
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -33,12 +34,14 @@ public final class GroupStatus {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStatus.class);
 
     private final OwnDivision own;
+    private final LeaderHistory history;
     private final long silenceMillis;
 
     /**
      * @param silenceMillis who has not answered for so long is no successor
      */
-    public GroupStatus(OwnDivision own, long silenceMillis) {
+    public GroupStatus(OwnDivision own, LeaderHistory history, long silenceMillis) {
+        this.history = history;
         this.own = own;
         this.silenceMillis = silenceMillis;
     }
@@ -164,7 +167,7 @@ public final class GroupStatus {
         };
     }
 
-    /** For a leader: the most recent time at which it and others made a majority. */
+    /** The time since the last contact with the leader or, on the leader, with a majority. */
     public Duration lastContact(RoleInfoProto role) throws IOException {
         if (role.hasLeaderInfo()) {
             RaftConfiguration members = division().getRaftConf();
@@ -175,15 +178,11 @@ public final class GroupStatus {
                             .sorted()
                             .toList();
             int needed = (elapsed.size() + 1) / 2;
-            return needed == 0 ? Duration.ZERO : Duration.ofMillis(elapsed.get(needed - 1));
+            Duration age = Duration.ofMillis(needed == 0 ? 0 : elapsed.get(needed - 1));
+            history.contact(age);
+            return age;
         }
-        if (role.hasFollowerInfo()) {
-            return Duration.ofMillis(
-                    role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs());
-        }
-        return role.hasCandidateInfo()
-                ? Duration.ofMillis(role.getCandidateInfo().getLastLeaderElapsedTimeMs())
-                : Duration.ZERO;
+        return history.findContactAge().orElseGet(history::uptime);
     }
 
     private List<StoreStatus.Peer> peers(DivisionInfo info, RoleInfoProto role, long applied)

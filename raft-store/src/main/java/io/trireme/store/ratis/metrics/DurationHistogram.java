@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A histogram of durations whose bucket bounds double. It is thread-safe; a concurrent reading may
+ * A histogram of durations whose bucket bounds grow geometrically. It is thread-safe; a concurrent reading may
  * include an observation in the counts but not yet in the sum.
  */
 public final class DurationHistogram {
@@ -20,9 +20,14 @@ public final class DurationHistogram {
      * @param size the number of bounds; longer durations go into a last, unbounded bucket
      */
     DurationHistogram(Duration first, int size) {
+        this(first, size, 1);
+    }
+
+    /** With several bounds for each doubling. */
+    DurationHistogram(Duration first, int size, int steps) {
         boundsNanos = new long[size];
         for (int i = 0; i < size; i++) {
-            boundsNanos[i] = first.toNanos() << i;
+            boundsNanos[i] = Math.round((double) first.toNanos() * Math.pow(2, (double) i / steps));
         }
         counts = new AtomicLongArray(size + 1);
     }

@@ -22,6 +22,11 @@ public final class StoreMetrics {
     private static final Duration TRIP_BOUND_FIRST = Duration.ofNanos(100_000);
     private static final int TRIP_BOUNDS = 16;
 
+    /** From 0.1 ms to 13 s, each 19 % above the one before: fine enough for percentiles. */
+    private static final int PROPOSAL_BOUNDS = 69;
+
+    private static final int PROPOSAL_STEPS = 4;
+
     private final MetricRegistry registry;
     private final IntSupplier watches;
     private final Supplier<DiskSpace> disk;
@@ -31,6 +36,8 @@ public final class StoreMetrics {
     private final DurationHistogram logSync = new DurationHistogram(DISK_BOUND_FIRST, DISK_BOUNDS);
     private final DurationHistogram stateWrite =
             new DurationHistogram(DISK_BOUND_FIRST, DISK_BOUNDS);
+    private final DurationHistogram proposals =
+            new DurationHistogram(TRIP_BOUND_FIRST, PROPOSAL_BOUNDS, PROPOSAL_STEPS);
     private final SortedMap<String, DurationHistogram> roundTrips = new ConcurrentSkipListMap<>();
 
     /**
@@ -58,6 +65,10 @@ public final class StoreMetrics {
 
     public void proposalEnded() {
         proposalsPending.decrement();
+    }
+
+    public void proposalApplied(long nanos) {
+        proposals.observe(nanos);
     }
 
     public void proposalFailed() {
@@ -96,6 +107,11 @@ public final class StoreMetrics {
     /** The current space on the data directory's disk. */
     public DiskSpace disk() {
         return disk.get();
+    }
+
+    /** The latency of each proposal of this member that was applied. */
+    public DurationHistogram proposals() {
+        return proposals;
     }
 
     /** Each fsync of the Raft log. */

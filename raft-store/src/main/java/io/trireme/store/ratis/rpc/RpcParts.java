@@ -5,9 +5,11 @@ import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.MemberStartException;
 import io.trireme.store.ratis.leader.Followers;
 import io.trireme.store.ratis.leader.GroupCommit;
+import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.leader.LeaderLoss;
 import io.trireme.store.ratis.leader.LeaderSignal;
 import io.trireme.store.ratis.membership.MemberChangeGuard;
+import io.trireme.store.ratis.membership.PeerReports;
 import io.trireme.store.ratis.membership.PeerVersions;
 import io.trireme.store.ratis.metrics.StoreMetrics;
 import io.trireme.store.ratis.transport.PeerClient;
@@ -34,6 +36,8 @@ public record RpcParts(
         GroupCommit commits,
         MemberChangeGuard changes,
         PeerVersions versions,
+        PeerReports reports,
+        LeaderHistory history,
         StoreMetrics metrics) {
     private static final String KEY = RpcParts.class.getName();
 
@@ -47,6 +51,7 @@ public record RpcParts(
             Supplier<ClusterVersion> version,
             boolean founder) {
         var signal = new LeaderSignal();
+        var history = new LeaderHistory();
         PeerTls tls = readTls(config);
         var peers = new PeerClient(tls, PeerProtocol.messageBytesMax(config.limits()));
         var versions = new PeerVersions(config, peers, version, founder);
@@ -56,13 +61,15 @@ public record RpcParts(
                 peers,
                 new Followers(config.timeouts().electionTimeoutMin()),
                 signal,
-                new LeaderLoss(config, signal),
+                new LeaderLoss(config, signal, history),
                 new GroupCommit(
                         PeerProtocol.groupId(config),
                         config.limits(),
                         config.timeouts().attempt().toMillis()),
                 new MemberChangeGuard(versions::requireFitting),
                 versions,
+                new PeerReports(config, tls, version),
+                history,
                 metrics);
     }
 

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.trireme.store.Bytes;
 import io.trireme.store.ratis.files.ReceivedSnapshot;
 import io.trireme.store.ratis.leader.DivisionStandings;
+import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.PeerProtocol;
 import io.trireme.store.ratis.transport.Routes;
@@ -16,6 +17,8 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.GroupInfoRequest;
 import org.apache.ratis.protocol.GroupListReply;
@@ -28,6 +31,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -55,15 +59,11 @@ final class ServedCalls {
                                 completedFuture(
                                         addressee(request.getServerRequest()).requestVote(request)))
                 .add(Calls.INSTALL_SNAPSHOT, this::installSnapshot)
-                .add(
-                        Calls.START_ELECTION,
-                        request ->
-                                completedFuture(
-                                        addressee(request.getServerRequest())
-                                                .startLeaderElection(request)))
+                .add(Calls.START_ELECTION, this::startElection)
                 .add(Calls.PROPOSE, request -> parts.commits().serve(server, request))
                 .add(Calls.STANDING, this::standing)
                 .add(Calls.VERSION, member -> completedFuture(parts.versions().report(member)))
+                .add(Calls.REPORT, request -> completedFuture(parts.reports().report(request)))
                 .add(Calls.LIST_GROUPS, this::groups)
                 .add(Calls.DESCRIBE_GROUP, this::describe)
                 .add(Calls.CHANGE_MEMBERS, request -> parts.changes().change(server, request))
@@ -74,13 +74,31 @@ final class ServedCalls {
             AppendEntriesRequestProto request) throws IOException {
         requireAddressee(request.getServerRequest());
         leader = request.getServerRequest().getRequestorId();
-        return guard.appendEntries(request);
+        return guard.appendEntries(request).thenApply(this::recordContact);
+    }
+
+    private AppendEntriesReplyProto recordContact(AppendEntriesReplyProto reply) {
+        if (reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
+            parts.history().contact(Duration.ZERO);
+        }
+        return reply;
+    }
+
+    private CompletableFuture<StartLeaderElectionReplyProto> startElection(
+            StartLeaderElectionRequestProto request) throws IOException {
+        requireAddressee(request.getServerRequest());
+        String from = request.getServerRequest().getRequestorId().toStringUtf8();
+        parts.history().ended(from, LeaderHistory.Cause.TRANSFER);
+        return completedFuture(server.startLeaderElection(request));
     }
 
     private CompletableFuture<InstallSnapshotReplyProto> installSnapshot(
             InstallSnapshotRequestProto chunk) throws IOException {
         requireAddressee(chunk.getServerRequest());
         InstallSnapshotReplyProto reply = guard.installSnapshot(chunk);
+        if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
+            parts.history().contact(Duration.ZERO);
+        }
         RaftStorage storage =
                 server.getDivision(
                                 ProtoUtils.toRaftGroupId(chunk.getServerRequest().getRaftGroupId()))

@@ -130,6 +130,13 @@ public final class Calls {
                     new Codec<>(Bytes::array, Bytes::wrap).map(Bytes::utf8, Bytes::toUtf8),
                     new Codec<>(MemberVersion::encode, MemberVersion::decode));
 
+    /** A status report of the program that embeds the member; empty if it has none. */
+    public static final Call<Bytes, Bytes> REPORT =
+            new Call<>(
+                    12,
+                    new Codec<>(Bytes::array, Bytes::wrap),
+                    new Codec<>(Bytes::array, Bytes::wrap));
+
     private Calls() {}
 
     private static <T extends MessageLite> Codec<T> proto(Parser<T> parser) {

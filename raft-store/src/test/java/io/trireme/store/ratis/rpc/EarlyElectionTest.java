@@ -5,6 +5,7 @@ import static io.trireme.store.ratis.rpc.TestFollower.success;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.leader.LeaderLoss;
 import io.trireme.store.ratis.leader.LeaderSignal;
 import io.trireme.store.ratis.leader.OwnDivision;
@@ -51,7 +52,7 @@ final class EarlyElectionTest {
             DivisionInfo info = follower.division().getInfo();
             assertEquals(2, info.getCurrentTerm());
 
-            var loss = new LeaderLoss(follower.config(), new LeaderSignal());
+            var loss = new LeaderLoss(follower.config(), new LeaderSignal(), new LeaderHistory());
             loss.watch(new OwnDivision(follower.server(), follower.division().getGroup(), true));
             loss.connectionEnded(lost.getId());
 

@@ -1,0 +1,176 @@
+package io.trireme.deploy.status;
+
+import io.trireme.store.ClusterVersion;
+import io.trireme.store.Members.Member;
+import io.trireme.store.StoreSpace;
+
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * {@code /trireme/v1/cluster}, as {@code trireme-openapi.json} describes it. Pure.
+ *
+ * @param elected when the Raft leader's term began, if that is known
+ * @param apiUrls finds the API of a server that has not reported it
+ */
+record ClusterDocument(
+        ClusterView view,
+        ClusterVersion version,
+        StoreSpace space,
+        NodeCounts nodes,
+        Optional<Instant> elected,
+        Function<Member, Optional<String>> apiUrls) {
+    private static final String FIRST_RELEASE = "0.1.0";
+
+    ObjectNode toJson() {
+        ObjectNode root = JsonNodeFactory.instance.objectNode();
+        root.put("server", view.self())
+                .put("time", view.time().toString())
+                .put("clusterVersion", version.value());
+        root.putObject("quorum")
+                .put("available", view.hasQuorum())
+                .put("ageSeconds", Times.seconds(view.contactAge()))
+                .put("voters", view.voters())
+                .put("needed", view.needed())
+                .put("healthy", view.healthyVoters())
+                .put("failuresTolerated", view.failuresTolerated());
+        ArrayNode servers = root.putArray("servers");
+        view.servers().forEach(server -> server(servers.addObject(), server));
+        leaders(root.putArray("leaders"));
+        root.putObject("store")
+                .put("usedBytes", space.inUseBytes())
+                .put("quotaBytes", space.quotaBytes())
+                .put("revision", view.store().revision().value())
+                .put("full", !space.alarms().isEmpty());
+        backup(root.putObject("backup"));
+        root.putObject("nodes")
+                .put("total", nodes.total())
+                .put("ready", nodes.ready())
+                .put("real", nodes.real());
+        writes(root.putObject("writes"));
+        level(root.putObject("level"));
+        ClusterWarnings.of(view, space).forEach(root.putArray("warnings")::add);
+        return root;
+    }
+
+    private void server(ObjectNode into, ServerView server) {
+        var details = server.details();
+        var advice = StopAdvice.of(server, view);
+        boolean silentOnReadiness = server.isReachable() && server.isFirstRelease();
+        into.put("name", server.name())
+                .put(
+                        "apiUrl",
+                        details.flatMap(ServerReport.Details::apiUrl)
+                                .or(() -> apiUrls.apply(server.member()))
+                                .orElse(null))
+                .put("peerAddress", server.member().address())
+                .put("reachable", server.isReachable())
+                .put("ageSeconds", Times.seconds(server.age()))
+                .put(
+                        "ready",
+                        silentOnReadiness ? null : Boolean.valueOf(server.notReady().isEmpty()))
+                .put(
+                        "reason",
+                        silentOnReadiness
+                                ? "the first release does not report its readiness"
+                                : server.notReady())
+                .put("role", view.role(server))
+                .put("voter", server.votes())
+                .put("term", view.term(server).orElse(null))
+                .put("index", server.raft().map(ServerReport.Raft::index).orElse(null))
+                .put("lag", view.lag(server).orElse(null))
+                .put("version", server.report().map(ServerReport::version).orElse(null))
+                .put(
+                        "release",
+                        details.map(ServerReport.Details::release)
+                                .orElse(server.isFirstRelease() ? FIRST_RELEASE : null))
+                .put(
+                        "certificatesExpire",
+                        text(details.flatMap(one -> one.certificates().expire())))
+                .put("lastBackup", text(lastBackup(server)))
+                .put("safeToStop", advice.safe())
+                .put("stopReason", advice.reason());
+    }
+
+    private void leaders(ArrayNode into) {
+        String leader = view.store().leader().orElse(null);
+        into.addObject()
+                .put("role", "store")
+                .put("leader", leader)
+                .put("server", leader)
+                .putNull("token")
+                .put("since", text(elected))
+                .put("ageSeconds", Times.seconds(view.contactAge()))
+                .put("lapsed", leader != null && view.leader().isEmpty());
+        for (LeaseView lease : view.leases()) {
+            Optional<String> holder = lease.holder();
+            into.addObject()
+                    .put("role", lease.role())
+                    .put("leader", holder.orElse(null))
+                    .put("server", holder.flatMap(view::find).map(ServerView::name).orElse(null))
+                    .put(
+                            "token",
+                            holder.flatMap(_ -> lease.token())
+                                    .map(token -> Long.toString(token.value()))
+                                    .orElse(null))
+                    .put("since", text(holder.flatMap(_ -> Times.parse(lease.lease().since()))))
+                    .put("ageSeconds", Times.seconds(Optional.of(lease.age())))
+                    .put("lapsed", lease.isLapsed());
+        }
+    }
+
+    private void backup(ObjectNode into) {
+        Optional<ServerView> newest =
+                view.servers().stream()
+                        .filter(server -> lastBackup(server).isPresent())
+                        .max(Comparator.comparing(server -> lastBackup(server).orElseThrow()));
+        into.put(
+                        "scheduled",
+                        view.servers().stream()
+                                .flatMap(server -> server.details().stream())
+                                .anyMatch(one -> one.backups().scheduled()))
+                .put("last", text(newest.flatMap(ClusterDocument::lastBackup)))
+                .put("server", newest.map(ServerView::name).orElse(null));
+    }
+
+    private void writes(ObjectNode into) {
+        var writes =
+                WriteRates.sum(
+                        view.reachable()
+                                .flatMap(server -> server.details().stream())
+                                .map(ServerReport.Details::writes)
+                                .toList());
+        into.put("perSecond", (double) Math.round(writes.perSecond() * 10) / 10)
+                .put("p50Millis", writes.findMillis(0.5).orElse(null))
+                .put("p99Millis", writes.findMillis(0.99).orElse(null));
+    }
+
+    private void level(ObjectNode into) {
+        var levels = HaLevels.of(HaLevels.Facts.of(view, nodes));
+        ArrayNode list =
+                into.put("reached", levels.reached())
+                        .put("next", levels.next().orElse(null))
+                        .putArray("levels");
+        for (HaLevels.Level level : levels.levels()) {
+            list.addObject()
+                    .put("level", level.level())
+                    .put("name", level.name())
+                    .put("met", level.needs().isEmpty())
+                    .put("needs", level.needs().orElse(null));
+        }
+    }
+
+    private static Optional<Instant> lastBackup(ServerView server) {
+        return server.details().flatMap(one -> one.backups().last());
+    }
+
+    private static String text(Optional<Instant> time) {
+        return time.map(Instant::toString).orElse(null);
+    }
+}

@@ -1,0 +1,135 @@
+package io.trireme.deploy.status;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The levels of high availability that configuration and present state provide for. Pure. A server
+ * cannot see whether clients use a balancer or workloads are spread, so those are not checked.
+ *
+ * @param levels from 0 to 6, each judged by itself
+ */
+record HaLevels(List<Level> levels) {
+    private static final int REAL_NODES_MIN = 2;
+    private static final int SERVERS_MIN = 3;
+
+    /**
+     * @param needs one sentence on what is missing; empty if the level is met
+     */
+    record Level(int level, String name, Optional<String> needs) {}
+
+    /**
+     * The facts that decide the levels. Servers are counted if they are healthy.
+     *
+     * @param backups whether a server takes scheduled backups, and its last attempt did not fail
+     * @param schedulers the servers that run the built-in scheduler
+     * @param realNodes the ready nodes that are not hollow
+     * @param fastFailover whether all servers have {@code node-failover: fast}
+     * @param upgradable whether no server is of the first release
+     * @param renewable whether all servers can renew their certificates
+     */
+    record Facts(
+            boolean backups,
+            int voters,
+            int failuresTolerated,
+            int servers,
+            int schedulers,
+            int realNodes,
+            boolean fastFailover,
+            boolean upgradable,
+            boolean renewable) {
+        static Facts of(ClusterView view, NodeCounts nodes) {
+            List<ServerView> healthy = view.servers().stream().filter(view::isHealthy).toList();
+            List<ServerReport.Details> known =
+                    view.reachable().flatMap(server -> server.details().stream()).toList();
+            return new Facts(
+                    known.stream()
+                            .anyMatch(one -> one.backups().scheduled() && !one.backups().failing()),
+                    view.voters(),
+                    view.failuresTolerated(),
+                    healthy.size(),
+                    // The first release always runs it.
+                    (int)
+                            healthy.stream()
+                                    .filter(
+                                            server ->
+                                                    server.details()
+                                                            .map(one -> one.setup().scheduler())
+                                                            .orElse(true))
+                                    .count(),
+                    nodes.realReady(),
+                    known.stream().allMatch(one -> one.setup().fastFailover()),
+                    view.servers().stream().noneMatch(ServerView::isFirstRelease),
+                    known.stream().allMatch(one -> one.certificates().renewable()));
+        }
+    }
+
+    static HaLevels of(Facts facts) {
+        return new HaLevels(
+                List.of(
+                        new Level(0, "survives a restart", Optional.empty()),
+                        level(
+                                1,
+                                "survives the loss of the machine",
+                                facts.backups()
+                                        ? ""
+                                        : "scheduled backups that succeed (backup-interval, backup-dir)"),
+                        level(2, "survives the loss of a store member", store(facts)),
+                        level(
+                                3,
+                                "survives the loss of an API server",
+                                facts.servers() >= SERVERS_MIN
+                                        ? ""
+                                        : "three ready API servers, and has " + facts.servers()),
+                        level(
+                                4,
+                                "survives the loss of a leader",
+                                facts.schedulers() >= 2
+                                        ? ""
+                                        : "two ready servers that run the controller manager and the built-in scheduler"),
+                        level(5, "survives the loss of a node", nodes(facts)),
+                        level(6, "survives maintenance", maintenance(facts))));
+    }
+
+    private static Level level(int level, String name, String missing) {
+        return new Level(
+                level,
+                name,
+                missing.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of("Level %d needs %s.".formatted(level, missing)));
+    }
+
+    private static String store(Facts facts) {
+        if (facts.voters() < SERVERS_MIN) {
+            return "three voting store members, and has " + facts.voters();
+        }
+        return facts.failuresTolerated() > 0 ? "" : "one healthy store member more than a quorum";
+    }
+
+    private static String nodes(Facts facts) {
+        if (facts.realNodes() < REAL_NODES_MIN) {
+            return "two ready nodes that run containers, and has " + facts.realNodes();
+        }
+        return facts.fastFailover() ? "" : "node-failover: fast on every server";
+    }
+
+    private static String maintenance(Facts facts) {
+        if (!facts.upgradable()) {
+            return "every server upgraded from the first release";
+        }
+        return facts.renewable()
+                ? ""
+                : "the CA keys on every server, so that it renews its certificates";
+    }
+
+    /** The highest level that is met together with all below it. */
+    int reached() {
+        return (int) levels.stream().takeWhile(level -> level.needs().isEmpty()).count() - 1;
+    }
+
+    /** What the level after {@link #reached} needs; empty at the highest. */
+    Optional<String> next() {
+        return levels.stream().flatMap(level -> level.needs().stream()).findFirst();
+    }
+}

@@ -1,0 +1,197 @@
+package io.trireme.deploy.status;
+
+import io.trireme.deploy.status.ClusterEvent.Subject;
+import io.trireme.deploy.status.LeaseView.Handover;
+import io.trireme.store.ratis.leader.LeaderHistory.Cause;
+import io.trireme.store.ratis.leader.LeaderHistory.Ending;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Derives elections and takeovers from successive views. Pure, and used by one thread.
+ *
+ * <p>The winner records the event: it knows the cause, and its log is current. The others copy it.
+ * If the winner records nothing, as the first release and an external scheduler, each server
+ * records what it saw.
+ */
+final class LeadershipEvents {
+    /** A takeover waits so long for the poll that shows whether the previous holder is running. */
+    private static final Duration POLL_WAIT = Duration.ofSeconds(1);
+
+    private final Map<String, Handover> recorded = new HashMap<>();
+    private Optional<Term> last = Optional.empty();
+    private boolean quorumLost;
+
+    private record Term(long number, String leader, long seenNanos) {}
+
+    List<ClusterEvent> observe(ClusterView view, Optional<Ending> ending) {
+        var events = new ArrayList<ClusterEvent>();
+        election(view, ending).ifPresent(events::add);
+        for (LeaseView lease : view.leases()) {
+            lease.handover()
+                    .flatMap(handover -> takeover(view, lease, handover))
+                    .ifPresent(events::add);
+        }
+        return events;
+    }
+
+    private Optional<ClusterEvent> election(ClusterView view, Optional<Ending> ending) {
+        long term = view.store().term();
+        Optional<ServerView> leader = view.store().leader().flatMap(view::find);
+        boolean isNew =
+                leader.filter(one -> view.role(one).equals("leader")).isPresent()
+                        && last.filter(one -> one.number() >= term).isEmpty();
+        if (!isNew) {
+            quorumLost = !view.hasQuorum();
+            return Optional.empty();
+        }
+        String name = leader.get().name();
+        boolean won = name.equals(view.self());
+        boolean records = won || (last.isPresent() && leader.get().isFirstRelease());
+        var subject =
+                new Subject(
+                        Optional.of("store"),
+                        last.map(Term::leader),
+                        Optional.of(name),
+                        term,
+                        Optional.empty());
+        EventCause cause = electionCause(name, won, ending);
+        last = Optional.of(new Term(term, name, view.nanos()));
+        quorumLost = false;
+        return records
+                ? Optional.of(cause.toEvent(view, won, ClusterEvent.ELECTION, subject))
+                : Optional.empty();
+    }
+
+    private EventCause electionCause(String leader, boolean won, Optional<Ending> ending) {
+        String elected = leader + " became the Raft leader";
+        if (last.isEmpty()) {
+            return new EventCause("startup", elected + " after it started.");
+        }
+        if (quorumLost) {
+            return new EventCause("quorum-restored", elected + " when a quorum was back.");
+        }
+        Term before = last.get();
+        Optional<Cause> seen =
+                ending.filter(
+                                one ->
+                                        one.leader().equals(before.leader())
+                                                && one.nanos() - before.seenNanos() > 0)
+                        .map(Ending::cause);
+        if (seen.isPresent()) {
+            return switch (seen.get()) {
+                case TRANSFER ->
+                        new EventCause(
+                                "transfer",
+                                "%s transferred the Raft leadership to %s."
+                                        .formatted(before.leader(), leader));
+                case PROCESS_EXIT ->
+                        new EventCause(
+                                "process-died",
+                                "%s after the process of %s died."
+                                        .formatted(elected, before.leader()));
+            };
+        }
+        return won && !before.leader().equals(leader)
+                ? new EventCause(
+                        "leader-silent",
+                        "%s after %s went silent.".formatted(elected, before.leader()))
+                : new EventCause("unknown", elected + ".");
+    }
+
+    private Optional<ClusterEvent> takeover(ClusterView view, LeaseView lease, Handover handover) {
+        if (lease.holder().isEmpty() || handover.equals(recorded.get(lease.role()))) {
+            return Optional.empty();
+        }
+        String holder = lease.holder().get();
+        boolean won = holder.equals(view.self());
+        if (!won && !view.find(holder).map(ServerView::isFirstRelease).orElse(true)) {
+            return Optional.empty();
+        }
+        Duration age = Duration.ofNanos(view.nanos() - handover.nanos());
+        return takeoverCause(view, lease, handover, age)
+                .map(
+                        cause -> {
+                            recorded.put(lease.role(), handover);
+                            var subject =
+                                    new Subject(
+                                            Optional.of(lease.role()),
+                                            handover.from(),
+                                            lease.holder(),
+                                            view.store().term(),
+                                            lease.token()
+                                                    .map(token -> Long.toString(token.value())));
+                            return new ClusterEvent(
+                                    view.time().minus(age),
+                                    view.self(),
+                                    won,
+                                    "takeover",
+                                    subject,
+                                    cause.code(),
+                                    cause.message());
+                        });
+    }
+
+    /** Empty while the state of the previous holder is still being polled. */
+    private static Optional<EventCause> takeoverCause(
+            ClusterView view, LeaseView lease, Handover handover, Duration age) {
+        String took = "%s took over the %s".formatted(lease.lease().holder(), lease.role());
+        String from = handover.from().orElse("the previous leader");
+        if (handover.kind() == LeaseView.Kind.ABSENT) {
+            return Optional.of(
+                    new EventCause(
+                            "startup",
+                            "%s became the first leader of the %s."
+                                    .formatted(lease.lease().holder(), lease.role())));
+        }
+        if (handover.kind() == LeaseView.Kind.RELEASED) {
+            return Optional.of(
+                    new EventCause(
+                            "lease-released",
+                            "%s after %s released the Lease.".formatted(took, from)));
+        }
+        Optional<ServerView> previous = handover.from().flatMap(view::find);
+        if (previous.filter(server -> died(server, handover.silence().plus(age))).isPresent()) {
+            return Optional.of(
+                    new EventCause(
+                            "process-died",
+                            "%s after the process of %s died.".formatted(took, from)));
+        }
+        boolean polling =
+                previous.filter(
+                                server ->
+                                        server.isReachable()
+                                                && server.age().orElseThrow().compareTo(age) > 0)
+                        .isPresent();
+        if (polling && age.compareTo(POLL_WAIT) < 0) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                handover.kind() == LeaseView.Kind.EXPIRED
+                        ? new EventCause(
+                                "lease-expired",
+                                "%s after the Lease of %s expired.".formatted(took, from))
+                        : new EventCause(
+                                "leader-silent",
+                                "%s after %s had not renewed the Lease for %s."
+                                        .formatted(took, from, Times.text(handover.silence()))));
+    }
+
+    /** Whether the process that last renewed a Lease so long ago is gone. */
+    private static boolean died(ServerView server, Duration sinceRenewal) {
+        return server.contact() == ServerView.Contact.REFUSED
+                || server.details()
+                        .filter(
+                                one ->
+                                        one.uptime()
+                                                        .plus(server.age().orElseThrow())
+                                                        .compareTo(sinceRenewal)
+                                                < 0)
+                        .isPresent();
+    }
+}

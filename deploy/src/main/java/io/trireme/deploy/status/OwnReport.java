@@ -1,0 +1,127 @@
+package io.trireme.deploy.status;
+
+import io.trireme.deploy.backup.ScheduledBackups;
+import io.trireme.deploy.certificates.CertificateRotation;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.store.ClusterVersion;
+import io.trireme.store.StoreStatus;
+import io.trireme.store.ratis.RatisStore;
+import io.trireme.store.ratis.metrics.DurationHistogram;
+
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Collects this server's {@link ServerReport} from its parts, on the caller's thread. */
+public final class OwnReport {
+    /** Slightly below the period of a watch, so that each of its documents has a new window. */
+    private static final Duration WRITE_WINDOW_MIN = Duration.ofMillis(800);
+
+    private final ServerConfig config;
+    private final String release;
+    private final RatisStore store;
+    private final CertificateRotation certificates;
+    private final ScheduledBackups backups;
+    private volatile Supplier<String> notReady = () -> "the server is starting";
+
+    // Guarded by this.
+    private long[] writeCounts;
+    private long writeNanos = System.nanoTime();
+    private WriteRates writes = WriteRates.NONE;
+
+    public OwnReport(
+            ServerConfig config,
+            String release,
+            RatisStore store,
+            CertificateRotation certificates,
+            ScheduledBackups backups) {
+        this.config = config;
+        this.release = release;
+        this.store = store;
+        this.certificates = certificates;
+        this.backups = backups;
+        this.writeCounts = store.metrics().proposals().counts();
+    }
+
+    /** Sets the source of the failing checks of {@code /readyz}, once the API server exists. */
+    void checkWith(Supplier<SortedMap<String, String>> failingChecks) {
+        notReady =
+                () ->
+                        failingChecks.get().entrySet().stream()
+                                .map(check -> check.getKey() + ": " + check.getValue())
+                                .collect(Collectors.joining("; "));
+    }
+
+    ServerReport of(StoreStatus status) {
+        return new ServerReport(
+                config.name(),
+                ClusterVersion.CURRENT.value(),
+                raft(status),
+                Optional.of(details()));
+    }
+
+    private ServerReport.Raft raft(StoreStatus status) {
+        var matches = new TreeMap<String, Long>();
+        status.peers()
+                .forEach(
+                        peer ->
+                                peer.matchIndex()
+                                        .ifPresent(index -> matches.put(peer.id(), index)));
+        String role =
+                switch (status.role()) {
+                    case LEADER, FOLLOWER, CANDIDATE -> label(status.role());
+                    case LISTENER -> "learner";
+                    case STARTING, STOPPED -> "unknown";
+                };
+        return new ServerReport.Raft(
+                role,
+                status.term(),
+                status.appliedIndex(),
+                status.lag(),
+                matches,
+                store.activities().stream().map(OwnReport::label).toList());
+    }
+
+    static String label(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private ServerReport.Details details() {
+        return new ServerReport.Details(
+                release,
+                Optional.of(config.apiAdvertise())
+                        .filter(api -> !api.isEverywhere())
+                        .map(api -> "https://" + api),
+                store.leaderHistory().uptime(),
+                notReady.get(),
+                new ServerReport.Setup(
+                        config.scheduler().enabled(),
+                        config.controllers().failover().fastGracePeriod().isPresent()),
+                new ServerReport.Certificates(
+                        certificates.findExpiry(), certificates.isRenewable()),
+                new ServerReport.Backups(
+                        backups.isScheduled(), backups.isFailing(), backups.findLast()),
+                writes());
+    }
+
+    private synchronized WriteRates writes() {
+        long now = System.nanoTime();
+        if (now - writeNanos >= WRITE_WINDOW_MIN.toNanos()) {
+            DurationHistogram latencies = store.metrics().proposals();
+            long[] counts = latencies.counts();
+            writes =
+                    WriteRates.between(
+                            writeCounts,
+                            counts,
+                            latencies.boundsSeconds(),
+                            (double) (now - writeNanos) / 1e9);
+            writeCounts = counts;
+            writeNanos = now;
+        }
+        return writes;
+    }
+}

@@ -1,0 +1,63 @@
+package io.trireme.deploy.status;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A server's own state, as it sends it to its peers in JSON. Fields may be added, and never renamed
+ * or removed.
+ *
+ * @param version the highest cluster version that it supports
+ * @param details empty for a server of the first release, and one that is starting or stopping
+ */
+record ServerReport(String name, int version, Raft raft, Optional<Details> details) {
+    /**
+     * @param role leader, follower, candidate, learner or unknown
+     * @param index the last log entry that it has applied
+     * @param lag committed entries that it knows of and has not applied
+     * @param matches on the leader: the last log entry that each member has stored
+     * @param activities such as {@code membership-change}
+     */
+    record Raft(
+            String role,
+            long term,
+            long index,
+            long lag,
+            Map<String, Long> matches,
+            List<String> activities) {
+        boolean leads() {
+            return role.equals("leader");
+        }
+    }
+
+    /**
+     * @param notReady the failing checks of {@code /readyz}; empty if it is ready
+     */
+    record Details(
+            String release,
+            Optional<String> apiUrl,
+            Duration uptime,
+            String notReady,
+            Setup setup,
+            Certificates certificates,
+            Backups backups,
+            WriteRates writes) {}
+
+    /**
+     * @param scheduler whether it runs the built-in scheduler
+     */
+    record Setup(boolean scheduler, boolean fastFailover) {}
+
+    /**
+     * @param renewable whether it has the CA keys to renew them
+     */
+    record Certificates(Optional<Instant> expire, boolean renewable) {}
+
+    /**
+     * @param failing whether the last attempt failed
+     */
+    record Backups(boolean scheduled, boolean failing, Optional<Instant> last) {}
+}

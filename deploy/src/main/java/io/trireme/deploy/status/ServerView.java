@@ -1,0 +1,70 @@
+package io.trireme.deploy.status;
+
+import io.trireme.store.ClusterVersion;
+import io.trireme.store.Members.Member;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A member as this server knows it.
+ *
+ * @param failure why it is not reachable; otherwise empty
+ * @param report its last report, which outlives its reachability
+ * @param age the time since that report was requested
+ */
+record ServerView(
+        Member member,
+        Contact contact,
+        String failure,
+        Optional<ServerReport> report,
+        Optional<Duration> age) {
+    /** The result of the last poll. */
+    enum Contact {
+        NOT_POLLED,
+        REACHABLE,
+        /** Its machine is up, and no process listens. */
+        REFUSED,
+        /** A timeout or any other failure. */
+        SILENT
+    }
+
+    String name() {
+        return member.id();
+    }
+
+    boolean votes() {
+        return !member.learner();
+    }
+
+    boolean isReachable() {
+        return contact == Contact.REACHABLE;
+    }
+
+    /** Not the opposite of {@link #isReachable}: before the first poll, both are false. */
+    boolean isUnreachable() {
+        return contact == Contact.REFUSED || contact == Contact.SILENT;
+    }
+
+    boolean isFirstRelease() {
+        return report.filter(one -> one.version() < ClusterVersion.REPORTS.value()).isPresent();
+    }
+
+    Optional<ServerReport.Raft> raft() {
+        return report.map(ServerReport::raft);
+    }
+
+    Optional<ServerReport.Details> details() {
+        return report.flatMap(ServerReport::details);
+    }
+
+    /** Why it is not ready; empty if it is, or if it is too old to say. */
+    String notReady() {
+        if (!isReachable()) {
+            return failure;
+        }
+        return details()
+                .map(ServerReport.Details::notReady)
+                .orElse(isFirstRelease() ? "" : "the server is starting or stopping");
+    }
+}

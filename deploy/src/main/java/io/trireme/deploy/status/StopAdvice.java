@@ -1,0 +1,45 @@
+package io.trireme.deploy.status;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Whether a server can be stopped without an outage, and one sentence on why. Pure. */
+record StopAdvice(boolean safe, String reason) {
+    static StopAdvice of(ServerView server, ClusterView view) {
+        if (!view.hasQuorum()) {
+            return new StopAdvice(false, "The cluster has no quorum.");
+        }
+        int remaining = view.healthyVoters() - (server.votes() && view.isHealthy(server) ? 1 : 0);
+        if (remaining < view.needed()) {
+            return new StopAdvice(
+                    false,
+                    view.voters() == 1
+                            ? "It is the only voting member."
+                            : "Without it, %d of %d voting members are healthy, and a quorum is %d."
+                                    .formatted(remaining, view.voters(), view.needed()));
+        }
+        List<String> activities =
+                view.leader()
+                        .flatMap(ServerView::raft)
+                        .map(ServerReport.Raft::activities)
+                        .orElse(List.of());
+        if (!activities.isEmpty()) {
+            return new StopAdvice(
+                    false, "Wait: " + UpgradeCheck.inProgress(activities.getFirst()) + ".");
+        }
+        if (!server.isReachable()) {
+            return new StopAdvice(true, "It is unreachable, and the others form a quorum.");
+        }
+        var roles = new ArrayList<String>();
+        view.leader().filter(server::equals).ifPresent(_ -> roles.add("store"));
+        view.leases().stream()
+                .filter(lease -> lease.lease().holder().equals(server.name()))
+                .forEach(lease -> roles.add(lease.role()));
+        return new StopAdvice(
+                true,
+                roles.isEmpty()
+                        ? "It leads nothing, and the others form a quorum."
+                        : "Leadership of the %s would move to another server."
+                                .formatted(String.join(" and the ", roles)));
+    }
+}
