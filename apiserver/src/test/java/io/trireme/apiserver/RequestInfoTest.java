@@ -71,6 +71,21 @@ final class RequestInfoTest {
         assertEquals(path, info.path());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "GET, /trireme/v1/cluster?watch=true, true",
+        "GET, /trireme/v1/events?watch=1&after=3, true",
+        "GET, /trireme/v1/cluster?watch=false, false",
+        "POST, /trireme/v1/cluster?watch=true, false",
+        "GET, /metrics?watch=true, false"
+    })
+    void onlyTheStatusWatchesAreLongRunningPaths(String method, String target, boolean watch) {
+        var info = info(method, target);
+        assertEquals(watch, info.isWatch());
+        assertEquals(watch, info.longRunning());
+        assertEquals(method.equals("GET") ? "get" : "post", info.verb());
+    }
+
     @Test
     void watchPrefixWithoutResourceIsABadRequest() {
         assertThrows(ApiStatusException.class, () -> info("GET", "/api/v1/watch"));

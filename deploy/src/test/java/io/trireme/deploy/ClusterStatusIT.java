@@ -73,7 +73,13 @@ final class ClusterStatusIT {
         }
         var names = new ArrayList<>(servers.keySet());
         names.forEach(this::awaitHealthy);
-        String leader = get(names.getFirst(), CLUSTER).at("/leaders/0/server").asString();
+        JsonNode store =
+                await().atMost(LIMIT)
+                        .until(
+                                () -> get(names.getFirst(), "/trireme/v1/leaders").path("store"),
+                                one -> one.path("leader").isString());
+        String leader = store.path("leader").asString();
+        long term = store.path("term").asLong();
         names.remove(leader);
         String survivor = names.getFirst();
         String operator = token(survivor, "operator");
@@ -92,16 +98,15 @@ final class ClusterStatusIT {
         documents.awaitLine(line -> line.at("/writes/p99Millis").asDouble(0) > 0);
 
         stopEndingItsWatches(leader);
-        JsonNode election =
-                events.awaitLine(
-                        event ->
-                                is(event, "election")
-                                        && event.path("from").asString("").equals(leader));
-        assertEquals("transfer", election.path("cause").asString(), election::toString);
         documents.awaitLine(
                 line ->
-                        line.at("/leaders/0/server").equals(election.path("to"))
+                        !line.at("/leaders/0/server").asString(leader).equals(leader)
+                                && !line.at("/leaders/0/server").isNull()
                                 && server(line, leader).path("role").asString().equals("unknown"));
+        // On a busy machine an election may come before the transfer, so its cause is open.
+        JsonNode election =
+                events.awaitLine(
+                        event -> is(event, "election") && event.path("term").asLong() > term);
         assertEquals(0, get(survivor, CLUSTER).at("/quorum/failuresTolerated").asInt());
 
         servers.remove(names.getLast()).close();

@@ -44,7 +44,7 @@ public final class StatusCommand implements Callable<Integer> {
         var out = spec.commandLine().getOut();
         try (var reader = cluster.statusReader(timeout.orElse(StatusReader.TIMEOUT))) {
             while (true) {
-                var status = reader.read();
+                var status = reader.readWithAvailability();
                 List<LocalNodeStatus> nodes =
                         cluster.server().isEmpty()
                                 ? LocalNodeStatus.of(cluster.local())

@@ -15,8 +15,15 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /** All servers, and the leaders as the best informed of them tells it. */
-public record ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseStatus> leaders) {
+public record ClusterStatus(
+        List<ServerStatus> servers,
+        SortedMap<String, LeaseStatus> leaders,
+        Availability availability) {
     private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    public ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseStatus> leaders) {
+        this(servers, leaders, Availability.unknown(List.of()));
+    }
 
     public static ClusterStatus of(List<ServerStatus> servers) {
         var leaders = new TreeMap<String, LeaseStatus>();
@@ -181,6 +188,7 @@ public record ClusterStatus(List<ServerStatus> servers, SortedMap<String, LeaseS
         root.put("quorum", hasQuorum());
         root.put("quorumKnown", isQuorumKnown());
         root.put("clusterVersion", clusterVersion().orElse(null));
+        availability.putInto(root);
         secretsUnencrypted().ifPresent(reason -> root.put("secretsUnencrypted", reason));
         asOf(now)
                 .ifPresentOrElse(

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.trireme.api.GroupResource;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.election.Leadership;
+import io.trireme.election.TakeoverCause;
 
 import tools.jackson.databind.JsonNode;
 
@@ -42,6 +43,7 @@ public final class ElectedLeases {
      * @param since when it took over, RFC 3339, by its clock
      * @param renewed when it last said that it is there, likewise
      * @param duration for how long a renewal counts
+     * @param takeover why the holder took it before it had expired, if it recorded that
      */
     public record Elected(
             String name,
@@ -49,15 +51,34 @@ public final class ElectedLeases {
             String since,
             String renewed,
             Duration duration,
-            int transitions) {
-        private static Elected of(String name, JsonNode spec) {
+            int transitions,
+            Optional<TakeoverCause> takeover) {
+        /** A Lease that was not taken early. */
+        public Elected(
+                String name,
+                String holder,
+                String since,
+                String renewed,
+                Duration duration,
+                int transitions) {
+            this(name, holder, since, renewed, duration, transitions, Optional.empty());
+        }
+
+        private static Elected of(String name, JsonNode lease) {
+            JsonNode spec = lease.path("spec");
+            String identity = spec.path("holderIdentity").asString("");
             return new Elected(
                     name,
-                    Leadership.holderName(spec.path("holderIdentity").asString("")),
+                    Leadership.holderName(identity),
                     spec.path("acquireTime").asString(""),
                     spec.path("renewTime").asString(""),
                     Duration.ofSeconds(spec.path("leaseDurationSeconds").asInt(0)),
-                    spec.path("leaseTransitions").asInt(0));
+                    spec.path("leaseTransitions").asInt(0),
+                    TakeoverCause.find(
+                            lease.at("/metadata/annotations")
+                                    .path(TakeoverCause.ANNOTATION)
+                                    .asString(""),
+                            identity));
         }
     }
 
@@ -83,7 +104,7 @@ public final class ElectedLeases {
         NAME_BY_ROLE.forEach(
                 (role, name) ->
                         objects.find(LEASES, NAMESPACE, name)
-                                .map(lease -> Elected.of(name, lease.path("spec")))
+                                .map(lease -> Elected.of(name, lease))
                                 .ifPresent(elected -> found.put(role, elected)));
         return found;
     }

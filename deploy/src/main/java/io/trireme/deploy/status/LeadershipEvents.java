@@ -5,7 +5,6 @@ import io.trireme.deploy.status.LeaseView.Handover;
 import io.trireme.store.ratis.leader.LeaderHistory.Cause;
 import io.trireme.store.ratis.leader.LeaderHistory.Ending;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,9 +19,6 @@ import java.util.Optional;
  * records what it saw.
  */
 final class LeadershipEvents {
-    /** A takeover waits so long for the poll that shows whether the previous holder is running. */
-    private static final Duration POLL_WAIT = Duration.ofSeconds(1);
-
     private final Map<String, Handover> recorded = new HashMap<>();
     private Optional<Term> last = Optional.empty();
     private boolean quorumLost;
@@ -113,85 +109,45 @@ final class LeadershipEvents {
         if (!won && !view.find(holder).map(ServerView::isFirstRelease).orElse(true)) {
             return Optional.empty();
         }
-        Duration age = Duration.ofNanos(view.nanos() - handover.nanos());
-        return takeoverCause(view, lease, handover, age)
-                .map(
-                        cause -> {
-                            recorded.put(lease.role(), handover);
-                            var subject =
-                                    new Subject(
-                                            Optional.of(lease.role()),
-                                            handover.from(),
-                                            lease.holder(),
-                                            view.store().term(),
-                                            lease.token()
-                                                    .map(token -> Long.toString(token.value())));
-                            return new ClusterEvent(
-                                    view.time().minus(age),
-                                    view.self(),
-                                    won,
-                                    "takeover",
-                                    subject,
-                                    cause.code(),
-                                    cause.message());
-                        });
+        recorded.put(lease.role(), handover);
+        var subject =
+                new Subject(
+                        Optional.of(lease.role()),
+                        handover.from(),
+                        lease.holder(),
+                        view.store().term(),
+                        lease.token().map(token -> Long.toString(token.value())));
+        return Optional.of(
+                takeoverCause(holder, lease.role(), handover)
+                        .toEvent(view, won, "takeover", subject));
     }
 
-    /** Empty while the state of the previous holder is still being polled. */
-    private static Optional<EventCause> takeoverCause(
-            ClusterView view, LeaseView lease, Handover handover, Duration age) {
-        String took = "%s took over the %s".formatted(lease.lease().holder(), lease.role());
+    private static EventCause takeoverCause(String holder, String role, Handover handover) {
+        String took = "%s took over the %s".formatted(holder, role);
         String from = handover.from().orElse("the previous leader");
-        if (handover.kind() == LeaseView.Kind.ABSENT) {
-            return Optional.of(
+        return switch (handover.kind()) {
+            case ABSENT ->
                     new EventCause(
                             "startup",
-                            "%s became the first leader of the %s."
-                                    .formatted(lease.lease().holder(), lease.role())));
-        }
-        if (handover.kind() == LeaseView.Kind.RELEASED) {
-            return Optional.of(
+                            "%s became the first leader of the %s.".formatted(holder, role));
+            case RELEASED ->
                     new EventCause(
                             "lease-released",
-                            "%s after %s released the Lease.".formatted(took, from)));
-        }
-        Optional<ServerView> previous = handover.from().flatMap(view::find);
-        if (previous.filter(server -> died(server, handover.silence().plus(age))).isPresent()) {
-            return Optional.of(
+                            "%s after %s released the Lease.".formatted(took, from));
+            case EXPIRED ->
+                    new EventCause(
+                            "lease-expired",
+                            "%s after the Lease of %s expired.".formatted(took, from));
+            case EXITED ->
                     new EventCause(
                             "process-died",
-                            "%s after the process of %s died.".formatted(took, from)));
-        }
-        boolean polling =
-                previous.filter(
-                                server ->
-                                        server.isReachable()
-                                                && server.age().orElseThrow().compareTo(age) > 0)
-                        .isPresent();
-        if (polling && age.compareTo(POLL_WAIT) < 0) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                handover.kind() == LeaseView.Kind.EXPIRED
-                        ? new EventCause(
-                                "lease-expired",
-                                "%s after the Lease of %s expired.".formatted(took, from))
-                        : new EventCause(
-                                "leader-silent",
-                                "%s after %s had not renewed the Lease for %s."
-                                        .formatted(took, from, Times.text(handover.silence()))));
-    }
-
-    /** Whether the process that last renewed a Lease so long ago is gone. */
-    private static boolean died(ServerView server, Duration sinceRenewal) {
-        return server.contact() == ServerView.Contact.REFUSED
-                || server.details()
-                        .filter(
-                                one ->
-                                        one.uptime()
-                                                        .plus(server.age().orElseThrow())
-                                                        .compareTo(sinceRenewal)
-                                                < 0)
-                        .isPresent();
+                            "%s after the process of %s died.".formatted(took, from));
+            case SILENT ->
+                    new EventCause(
+                            "leader-silent",
+                            "%s after %s went silent, %s after its last renewal."
+                                    .formatted(took, from, Times.text(handover.silence())));
+            case HELD -> new EventCause("unknown", "%s from %s.".formatted(took, from));
+        };
     }
 }

@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import io.trireme.deploy.status.ElectedLeases.Elected;
 import io.trireme.deploy.status.LeaseView.Handover;
 import io.trireme.deploy.status.LeaseView.Kind;
+import io.trireme.election.TakeoverCause;
 import io.trireme.store.Revision;
 
 import java.time.Duration;
@@ -75,13 +76,21 @@ final class LeaseTracker {
             return new Handover(
                     before.handover().flatMap(Handover::from), Kind.RELEASED, silence, nanos);
         }
-        Kind kind =
+        Kind seen =
                 lease.holder().isEmpty()
                         ? Kind.RELEASED
                         : silence.compareTo(before.lease().duration()) >= 0
                                 ? Kind.EXPIRED
                                 : Kind.HELD;
+        Kind kind = lease.takeover().map(LeaseTracker::kind).orElse(seen);
         return new Handover(Optional.of(before.lease().holder()), kind, silence, nanos);
+    }
+
+    private static Kind kind(TakeoverCause cause) {
+        return switch (cause) {
+            case EXITED -> Kind.EXITED;
+            case SILENT -> Kind.SILENT;
+        };
     }
 
     /**

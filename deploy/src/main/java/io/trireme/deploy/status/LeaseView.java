@@ -33,6 +33,11 @@ record LeaseView(
         ABSENT,
         RELEASED,
         EXPIRED,
+        /** Its holder's process had exited. */
+        EXITED,
+        /** Its holder had stopped responding. */
+        SILENT,
+        /** None of these, as far as this server saw. */
         HELD
     }
 

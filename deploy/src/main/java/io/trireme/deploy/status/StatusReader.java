@@ -8,6 +8,7 @@ import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 import io.trireme.deploy.status.ServerStatus.Raft;
 import io.trireme.deploy.status.ServerStatus.State;
 import io.trireme.deploy.status.ServerStatus.Versions;
+import io.trireme.store.ClusterVersion;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -15,12 +16,14 @@ import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 
@@ -81,6 +84,34 @@ public final class StatusReader implements AutoCloseable {
         } catch (ExecutionException e) {
             throw new IOException("cannot read the status: " + e.getCause().getMessage(), e);
         }
+    }
+
+    /** Like {@link #read()}, with the availability as the Raft leader or another server sees it. */
+    public ClusterStatus readWithAvailability() throws IOException, InterruptedException {
+        ClusterStatus status = read();
+        Optional<ServerStatus> source =
+                Stream.concat(status.raftLeader().stream(), status.servers().stream())
+                        .filter(
+                                server ->
+                                        server.versions()
+                                                .filter(
+                                                        own ->
+                                                                own.server()
+                                                                        >= ClusterVersion.REPORTS
+                                                                                .value())
+                                                .isPresent())
+                        .findFirst();
+        if (source.isEmpty()) {
+            return status;
+        }
+        Availability availability;
+        try {
+            availability = Availability.of(call(source.get(), "GET", ClusterRoutes.CLUSTER, ""));
+        } catch (IOException | JacksonException e) {
+            availability =
+                    Availability.unknown(List.of("the HA level is unknown: " + e.getMessage()));
+        }
+        return new ClusterStatus(status.servers(), status.leaders(), availability);
     }
 
     private ServerStatus read(Server server) throws InterruptedException {

@@ -88,6 +88,7 @@ public final class StatusTable {
     private static List<String> notes(ClusterStatus status, Instant now) {
         var notes = new ArrayList<String>();
         status.clusterVersion().ifPresent(version -> notes.add(versionNote(status, version)));
+        notes.addAll(status.availability().notes());
         status.secretsUnencrypted()
                 .ifPresent(reason -> notes.add("Secrets are not encrypted at rest: " + reason));
         if (!status.hasQuorum()) {

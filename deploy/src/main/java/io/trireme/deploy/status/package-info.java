@@ -1,7 +1,9 @@
 /**
- * Cluster status: leaders, readiness and replication lag. Each server reports its own state at
- * {@code /trireme/v1/status}, with or without a quorum. {@link
- * io.trireme.deploy.status.StatusReader} queries all servers, and the command prints one table. The
- * documents and the table are pure.
+ * Cluster status, from memory and with or without a quorum.
+ *
+ * <p>In a server, {@link io.trireme.deploy.status.ClusterMonitor} polls the peers and builds a
+ * {@code ClusterView}; the documents, events and levels are pure functions of views. Every age
+ * comes from the monotonic clock. For the command, {@link io.trireme.deploy.status.StatusReader}
+ * queries all servers, and {@link io.trireme.deploy.status.StatusTable} prints the result.
  */
 package io.trireme.deploy.status;

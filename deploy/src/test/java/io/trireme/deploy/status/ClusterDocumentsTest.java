@@ -329,6 +329,25 @@ final class ClusterDocumentsTest {
     }
 
     @Test
+    void statusCommandShowsFailuresLevelAndWarnings() {
+        cluster.server("s3").backups = new Backups(true, true, Optional.empty());
+        var status = new ClusterStatus(List.of(), new TreeMap<>(), Availability.of(document()));
+
+        assertEquals(
+                List.of(
+                        "server failures tolerated: 1",
+                        "HA level 4. Level 5 needs two ready nodes that run containers, and has 1.",
+                        "warning: the last backup of s3 failed; see its log"),
+                status.availability().notes());
+        assertEquals(
+                "1 4",
+                fields(
+                        Json.parse(status.toJson(TestView.START).getBytes(UTF_8)),
+                        "failuresTolerated",
+                        "level"));
+    }
+
+    @Test
     void nodesAreCountedByReadinessAndKind() {
         var nodes =
                 Json.parse(

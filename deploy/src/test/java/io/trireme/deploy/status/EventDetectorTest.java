@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trireme.deploy.status.ServerView.Contact;
+import io.trireme.election.TakeoverCause;
 import io.trireme.store.ratis.leader.LeaderHistory.Cause;
 import io.trireme.store.ratis.leader.LeaderHistory.Ending;
 
@@ -72,37 +73,19 @@ final class EventDetectorTest {
 
     @ParameterizedTest
     @CsvSource({
-        "REFUSED, 3600, 0, process-died",
-        "REACHABLE, 0, 0, process-died",
-        "SILENT, 3600, 1000, leader-silent",
-        "SILENT, 3600, 7000, lease-expired",
-        "REACHABLE, 3600, 7000, lease-expired"
+        "EXITED, 0, process-died",
+        "SILENT, 1000, leader-silent",
+        ", 7000, lease-expired",
+        ", 6999, unknown"
     })
-    void takeoverNamesWhatBecameOfTheHolder(Contact contact, long uptime, long wait, String code) {
-        cluster.server("s2").contact = contact;
-        cluster.server("s2").uptime = Duration.ofSeconds(uptime);
-        cluster.server("s2").age = Duration.ZERO;
-        var _ = events();
+    void takeoverNamesWhatBecameOfTheHolder(TakeoverCause cause, long wait, String code) {
         cluster.pass(wait);
-        cluster.lease("s1", 9);
+        cluster.lease("s1", 9, Optional.ofNullable(cause));
 
         assertEquals(List.of("takeover " + code + " s2>s1 shared"), events());
         cluster.pass(1_000);
-        cluster.lease("s1", 9);
+        cluster.lease("s1", 9, Optional.ofNullable(cause));
         assertEquals(List.of(), events());
-    }
-
-    @Test
-    void takeoverWaitsForThePollOfThePreviousHolder() {
-        cluster.lease("s1", 1);
-        assertEquals(List.of(), events());
-
-        cluster.server("s2").contact = Contact.REFUSED;
-        assertEquals(
-                List.of(
-                        "server-unreachable connection-refused >s2",
-                        "takeover process-died s2>s1 shared"),
-                events());
     }
 
     @Test

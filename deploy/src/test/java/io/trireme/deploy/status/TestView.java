@@ -4,6 +4,7 @@ import io.trireme.deploy.status.ElectedLeases.Elected;
 import io.trireme.deploy.status.ServerReport.Backups;
 import io.trireme.deploy.status.ServerReport.Certificates;
 import io.trireme.deploy.status.ServerView.Contact;
+import io.trireme.election.TakeoverCause;
 import io.trireme.store.Members.Member;
 import io.trireme.store.Revision;
 import io.trireme.store.StoreStatus;
@@ -98,6 +99,10 @@ final class TestView {
 
     /** The scheduler's Lease is written now, in a term that began at that second. */
     void lease(String holder, int sinceSecond) {
+        lease(holder, sinceSecond, Optional.empty());
+    }
+
+    void lease(String holder, int sinceSecond, Optional<TakeoverCause> cause) {
         Instant now = START.plus(elapsed);
         var lease =
                 new Elected(
@@ -106,7 +111,8 @@ final class TestView {
                         START.plusSeconds(sinceSecond).toString(),
                         now.toString(),
                         Duration.ofSeconds(8),
-                        4);
+                        4,
+                        cause);
         var _ = leases.observe("scheduler", lease, now, elapsed.toNanos());
     }
 

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A histogram of durations whose bucket bounds grow geometrically. It is thread-safe; a concurrent reading may
- * include an observation in the counts but not yet in the sum.
+ * A histogram of durations whose bucket bounds grow geometrically. It is thread-safe; a concurrent
+ * reading may include an observation in the counts but not yet in the sum.
  */
 public final class DurationHistogram {
     private static final double NANOS_PER_SECOND = 1e9;
