@@ -88,6 +88,18 @@ public record ApiRequest(
                 Optional.empty());
     }
 
+    /** A GET without a query, headers or a caller, for a call that the server itself sends. */
+    public static ApiRequest get(String path) {
+        return new ApiRequest(
+                "GET",
+                path,
+                QueryParameters.EMPTY,
+                HttpHeaders.EMPTY,
+                new byte[0],
+                Optional.empty(),
+                "");
+    }
+
     /** Returns a copy with other headers. */
     public ApiRequest withHeaders(HttpHeaders headers) {
         return new ApiRequest(

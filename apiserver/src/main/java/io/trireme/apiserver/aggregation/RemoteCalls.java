@@ -6,7 +6,6 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
-import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.upstream.ClientIdentity;
@@ -31,7 +30,6 @@ public final class RemoteCalls {
     private static final User AGGREGATOR = User.of("system:kube-aggregator", User.MASTERS);
 
     private static final int KEPT_MAX = 256;
-    private static final byte[] NO_BODY = {};
 
     private final Upstream upstream;
     private final ServiceEndpoints services;
@@ -95,15 +93,7 @@ public final class RemoteCalls {
     public UpstreamReply get(RemoteApi api, String path, Duration limit)
             throws InterruptedException {
         var headers = IdentityHeaders.of(AGGREGATOR).and("Accept", "application/json");
-        var request =
-                new ApiRequest(
-                        "GET",
-                        path,
-                        QueryParameters.EMPTY,
-                        HttpHeaders.EMPTY,
-                        NO_BODY,
-                        Optional.empty(),
-                        "");
+        var request = ApiRequest.get(path);
         return upstream.send(request, forwarding(api, path, headers).withReplyMax(limit));
     }
 

@@ -10,8 +10,6 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiRequest;
-import io.trireme.apiserver.HttpHeaders;
-import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.upstream.Destination;
 import io.trireme.apiserver.upstream.Forwarding;
@@ -45,15 +43,7 @@ class IdentityHeadersTest {
     void identityReachesTheWireAsUtf8() throws Exception {
         var user =
                 new User("jürgen-李", "ü", List.of("à"), new TreeMap<>(Map.of("ä", List.of("ö"))));
-        var request =
-                new ApiRequest(
-                        "GET",
-                        "/",
-                        QueryParameters.EMPTY,
-                        HttpHeaders.EMPTY,
-                        new byte[0],
-                        Optional.empty(),
-                        "");
+        var request = ApiRequest.get("/");
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var received =
                     new FutureTask<>(

@@ -4,8 +4,6 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiRequest;
-import io.trireme.apiserver.HttpHeaders;
-import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.upstream.Destination;
 import io.trireme.apiserver.upstream.Forwarding;
 import io.trireme.apiserver.upstream.Upstream;
@@ -16,7 +14,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * Reads from kubelets in this server's own name, with the addresses, certificates and allowed
@@ -41,15 +38,7 @@ public final class KubeletClient {
     public byte[] get(ObjectNode node, String path, int bytesMax, Duration timeout)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
-        var request =
-                new ApiRequest(
-                        "GET",
-                        path,
-                        QueryParameters.EMPTY,
-                        HttpHeaders.EMPTY,
-                        new byte[0],
-                        Optional.empty(),
-                        "");
+        var request = ApiRequest.get(path);
         try (var reply =
                 upstream.send(
                         request, Forwarding.to(destination(node), path).withReplyMax(timeout))) {

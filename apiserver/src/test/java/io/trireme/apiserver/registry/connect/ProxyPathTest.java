@@ -3,8 +3,6 @@ package io.trireme.apiserver.registry.connect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trireme.apiserver.ApiRequest;
-import io.trireme.apiserver.HttpHeaders;
-import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.RequestInfo;
 
 import org.junit.jupiter.api.Test;
@@ -12,23 +10,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
-import java.util.Optional;
 
 /** Paths behind a proxy, and back. */
 final class ProxyPathTest {
     private static final String PREFIX = "/api/v1/namespaces/proxy/pods/p/proxy";
 
     private static ProxyPath of(String path) {
-        return ProxyPath.of(
-                RequestInfo.of(
-                        new ApiRequest(
-                                "GET",
-                                path,
-                                QueryParameters.EMPTY,
-                                HttpHeaders.EMPTY,
-                                new byte[0],
-                                Optional.empty(),
-                                "test")));
+        return ProxyPath.of(RequestInfo.of(ApiRequest.get(path)));
     }
 
     @ParameterizedTest
