@@ -1,70 +1,36 @@
 package io.trireme.deploy.command;
 
-import io.trireme.api.codec.YamlTrees;
-import io.trireme.api.status.ApiStatusException;
 import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.cluster.ApiAccess;
 import io.trireme.deploy.config.ConfigException;
 
-import tools.jackson.databind.JsonNode;
-
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
 
-/**
- * A reader of kubeconfigs that contain their certificates, as {@code trireme kubeconfig} prints.
- */
+/** A kubeconfig whose user has a client certificate, as {@code trireme kubeconfig} prints. */
 final class CertificateKubeconfig {
     private CertificateKubeconfig() {}
 
     /**
      * The server and the credentials of the current context.
      *
-     * @throws ConfigException naming the file and what it lacks
+     * @throws ConfigException naming the file and the fault in it
      */
     static HttpTransportConfig read(Path file) throws IOException {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw new ConfigException("cannot read the kubeconfig " + file);
         }
         try {
-            JsonNode root = YamlTrees.parseFile(Files.readAllBytes(file)).value();
-            JsonNode context = named(root, "context", text(root, "current-context"));
-            JsonNode cluster = named(root, "cluster", text(context, "cluster"));
-            JsonNode user = named(root, "user", text(context, "user"));
-            return HttpTransportConfig.of(
-                    List.of(URI.create(text(cluster, "server"))),
-                    TlsContexts.mutual(
-                            decoded(cluster, "certificate-authority-data"),
-                            decoded(user, "client-certificate-data"),
-                            decoded(user, "client-key-data")));
-        } catch (ApiStatusException | IllegalArgumentException e) {
-            throw new ConfigException(
-                    file + ": " + e.getMessage() + "; create it with `trireme kubeconfig`", e);
+            var access = ApiAccess.ofKubeconfig(file);
+            if (access.token().isPresent()) {
+                throw new ConfigException(
+                        file + ": the user needs a client certificate, not a token");
+            }
+            return HttpTransportConfig.of(List.of(access.server()), access.tls());
+        } catch (ConfigException e) {
+            throw new ConfigException(e.getMessage() + "; create it with `trireme kubeconfig`", e);
         }
-    }
-
-    private static JsonNode named(JsonNode root, String kind, String name) {
-        return root.path(kind + "s")
-                .valueStream()
-                .filter(entry -> entry.path("name").asString("").equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(kind + " " + name + " is missing"))
-                .path(kind);
-    }
-
-    private static String text(JsonNode parent, String field) {
-        String text = parent.path(field).asString("");
-        if (text.isEmpty()) {
-            throw new IllegalArgumentException(field + " is missing");
-        }
-        return text;
-    }
-
-    private static byte[] decoded(JsonNode parent, String field) {
-        return Base64.getMimeDecoder().decode(text(parent, field));
     }
 }

@@ -40,9 +40,9 @@ final class CertificateKubeconfigTest {
         var unusable =
                 Map.of(
                         text.withToken("n", "secret"),
-                        "client-certificate-data is missing",
+                        "needs a client certificate, not a token",
                         "colour: red\n",
-                        "current-context is missing",
+                        "there is no context",
                         "",
                         "trireme kubeconfig",
                         "a: [",
