@@ -1,5 +1,6 @@
 package io.trireme.deploy.encryption;
 
+import io.trireme.deploy.FixedMembers;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.store.AnswerSpace;
@@ -8,7 +9,6 @@ import io.trireme.store.ClusterVersion;
 import io.trireme.store.CompactionOutcome;
 import io.trireme.store.Consistency;
 import io.trireme.store.Members;
-import io.trireme.store.MembershipOutcome;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
@@ -151,7 +151,7 @@ final class TestServers {
         return result;
     }
 
-    private final class Member extends ForwardingStore implements Members {
+    private final class Member extends ForwardingStore {
         private final String name;
 
         Member(String name) {
@@ -204,34 +204,13 @@ final class TestServers {
 
         @Override
         public Members members() {
-            return this;
-        }
-
-        @Override
-        public List<Members.Member> all() {
-            return NAMES.stream()
-                    .map(id -> new Members.Member(id, id + ":2380", Optional.empty(), false))
-                    .toList();
-        }
-
-        @Override
-        public MembershipOutcome add(Candidate candidate) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public MembershipOutcome promote(String id) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public MembershipOutcome update(String id, String address) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public MembershipOutcome remove(String id) {
-            throw new UnsupportedOperationException();
+            return new FixedMembers(
+                    NAMES.stream()
+                            .map(
+                                    id ->
+                                            new Members.Member(
+                                                    id, id + ":2380", Optional.empty(), false))
+                            .toList());
         }
     }
 }

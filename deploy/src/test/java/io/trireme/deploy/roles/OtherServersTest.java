@@ -3,9 +3,9 @@ package io.trireme.deploy.roles;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.FixedMembers;
 import io.trireme.ports.FreePorts;
 import io.trireme.store.Members;
-import io.trireme.store.MembershipOutcome;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -82,8 +82,10 @@ class OtherServersTest {
 
     private void follow(String server, int port) {
         var members =
-                new OneMember(
-                        new Members.Member(server, "127.0.0.1:" + port, Optional.empty(), false));
+                new FixedMembers(
+                        List.of(
+                                new Members.Member(
+                                        server, "127.0.0.1:" + port, Optional.empty(), false)));
         var silence =
                 new SilenceWatch(
                         "s1", Duration.ofSeconds(8), members::all, _ -> new CompletableFuture<>());
@@ -99,32 +101,5 @@ class OtherServersTest {
                                         // The test is over.
                                     }
                                 });
-    }
-
-    private record OneMember(Member member) implements Members {
-        @Override
-        public List<Member> all() {
-            return List.of(member);
-        }
-
-        @Override
-        public MembershipOutcome add(Candidate candidate) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public MembershipOutcome promote(String id) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public MembershipOutcome update(String id, String address) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public MembershipOutcome remove(String id) {
-            throw new UnsupportedOperationException();
-        }
     }
 }
