@@ -1,6 +1,7 @@
 package io.trireme.apiserver.audit;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.apiserver.TestWaits.await;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -147,15 +148,14 @@ class AuditorTest {
                     finish(audit, 200);
                 }
                 long written = 55L * round * large.length();
-                await().atMost(Duration.ofMinutes(1)).until(() -> Files.size(file) > written);
+                await().until(() -> Files.size(file) > written);
             }
 
             long overflow = metric("apiserver_audit_error_total{plugin=\"buffered\"}");
             assertTrue(overflow > 0 && overflow < 55, () -> "dropped " + overflow);
             assertEquals(110, metric("apiserver_audit_event_total"));
             release.countDown();
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> metric("apiserver_audit_error_total{plugin=\"webhook\"}") > 0);
+            await().until(() -> metric("apiserver_audit_error_total{plugin=\"webhook\"}") > 0);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.trireme.apiserver.authentication;
 
-import static org.awaitility.Awaitility.await;
+import static io.trireme.apiserver.TestWaits.await;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
