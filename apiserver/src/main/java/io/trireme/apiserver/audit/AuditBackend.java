@@ -61,7 +61,7 @@ final class AuditBackend implements AutoCloseable {
                 write(encode(batch, json));
             }
         } catch (InterruptedException _) {
-            // The flush took too long; close() reports what is lost.
+            // The flush took too long; close() reports the dropped events.
         }
     }
 

@@ -30,7 +30,7 @@ record AuditEvent(
     /** An estimate for the records, the users and the short strings of one event. */
     private static final int OVERHEAD_BYTES = 768;
 
-    /** What is known when a request arrives. Header values are as on the wire. */
+    /** The fields that are known when a request arrives. Header values are as on the wire. */
     record Request(
             String id,
             AuditRule.Detail detail,

@@ -92,7 +92,7 @@ final class AuditQueue {
         }
     }
 
-    /** Rejects further events and hands out the queued ones without delay. */
+    /** Rejects further events and releases the queued ones without delay. */
     void close() {
         lock.lock();
         try {

@@ -17,7 +17,7 @@ record AuditRule(
         List<String> namespaces,
         List<String> nonResourceUrls) {
 
-    /** What is recorded of the requests that a rule matches. */
+    /** The level and the omissions for the requests that a rule matches. */
     record Detail(AuditLevel level, Set<AuditStage> omitStages, boolean omitManagedFields) {
         static final Detail NONE = new Detail(AuditLevel.NONE, Set.of(), false);
     }

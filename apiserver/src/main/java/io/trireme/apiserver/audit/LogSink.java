@@ -76,7 +76,7 @@ final class LogSink implements AuditSink {
                     channel.write(bytes);
                 }
             } catch (IOException e) {
-                // A full disk takes part of a batch, which would end in half a line.
+                // On a full disk the write may stop in the middle of a line.
                 channel.truncate(start);
                 throw e;
             }
@@ -84,7 +84,7 @@ final class LogSink implements AuditSink {
         }
     }
 
-    /** An empty file takes at least one event, however large. */
+    /** At least one event goes into an empty file, however large it is. */
     private int countThatFits(List<byte[]> events, long start) {
         long size = start;
         for (int i = 0; i < events.size() && config.bytesMax() > 0; i++) {

@@ -74,7 +74,7 @@ public final class References {
         return Set.copyOf(all.found);
     }
 
-    /** The claim of a PersistentVolume and the Secrets that mounting it takes; none if unbound. */
+    /** The claim of a PersistentVolume and the Secrets needed to mount it; none if unbound. */
     public static Set<Reference> ofVolume(JsonNode volume) {
         var spec = volume.path("spec");
         if (!spec.hasNonNull("claimRef")) {

@@ -103,7 +103,7 @@ public final class Authorizer {
         return new Decision(false, false, String.join("\n", reasons), RbacPolicy.joined(errors));
     }
 
-    /** Every RBAC rule that applies to a user in a namespace, and what could not be found. */
+    /** Every RBAC rule that applies to a user in a namespace, and any missing roles. */
     public RbacPolicy.Rules rulesFor(User user, String namespace) {
         return policy.get().rulesFor(user, namespace);
     }

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 /**
- * The Node authorizer's graph, laid over the watch caches.
+ * The Node authorizer's graph, built on the watch caches.
  *
  * <p>Each node has the set of objects that its pods refer to, so a decision is a hash lookup. When
  * a pod changes, the feed only drops its node's set. The node's next request rebuilds it from the

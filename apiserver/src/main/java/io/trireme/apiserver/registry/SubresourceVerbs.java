@@ -36,7 +36,10 @@ import java.util.Optional;
 
 /** The verbs of subresources. */
 final class SubresourceVerbs {
-    /** The legacy resource {@code bindings}, which admission tells from {@code pods/binding}. */
+    /**
+     * The legacy resource {@code bindings}, which admission distinguishes from {@code
+     * pods/binding}.
+     */
     private final ResourceDefinition bindings =
             BuiltInKinds.definitions().stream()
                     .filter(one -> one.kind().equals(Subresources.BINDING))

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The selectors of a list or watch in an access review (KEP-4601). What cannot be parsed is left
- * out, which only makes the request broader, and is reported in {@code evaluationError}.
+ * The selectors of a list or watch in an access review (KEP-4601). An invalid selector is ignored,
+ * which only broadens the request, and is reported in {@code evaluationError}.
  */
 record ReviewSelectors(Selectors selectors, List<String> problems) {
     /**

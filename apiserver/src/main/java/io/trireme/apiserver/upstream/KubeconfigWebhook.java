@@ -22,7 +22,7 @@ public final class KubeconfigWebhook {
     private final ConfiguredCalls calls;
 
     /**
-     * How often a call is repeated after a connection failure, a 429 or a transient 5xx.
+     * The retries of a call after a connection failure, a 429 or a transient 5xx.
      *
      * @param backoff the first delay; each later one is half as long again
      */
@@ -66,7 +66,7 @@ public final class KubeconfigWebhook {
                 if (response.status() / 100 == 2) {
                     return response.body();
                 }
-                failure = WebhookCalls.refusal(response.status(), response.body());
+                failure = WebhookCalls.errorMessage(response.status(), response.body());
                 if (!TRANSIENT_STATUSES.contains(response.status())) {
                     throw new WebhookException(failure);
                 }

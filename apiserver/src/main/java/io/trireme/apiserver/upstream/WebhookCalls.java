@@ -61,7 +61,7 @@ public final class WebhookCalls {
             var left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
             byte[] answer = reply.readAll(REPLY_BYTES_MAX, left);
             if (reply.status() / 100 != 2) {
-                throw new WebhookException(refusal(reply.status(), answer));
+                throw new WebhookException(errorMessage(reply.status(), answer));
             }
             return answer;
         } catch (UpstreamException e) {
@@ -132,8 +132,8 @@ public final class WebhookCalls {
         return trust;
     }
 
-    /** What client-go makes of an answer that is an error. */
-    static String refusal(int code, byte[] body) {
+    /** The message of an error response, in client-go's words. */
+    static String errorMessage(int code, byte[] body) {
         try {
             var status = Json.parse(body);
             String message = status.path("message").asString("");

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * A response as a set of lines that both servers must agree on: the status code, each warning, and
- * each cause of a rejection or each field of the object. What a server generates is masked.
+ * each cause of a rejection or each field of the object. Generated values are masked.
  */
 final class Findings {
     private static final Pattern GENERATED =

@@ -10,7 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * A valid object, with what is needed to write it.
+ * A valid object, with the data needed to write it.
  *
  * @param collection the path to which it is posted
  * @param subresources those that take the whole object

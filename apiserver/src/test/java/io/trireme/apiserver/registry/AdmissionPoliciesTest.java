@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** What admission policies match and see, and who may write them. */
+/** The matching and the variables of admission policies, and the permissions to write them. */
 final class AdmissionPoliciesTest {
     private static final String POLICIES = REGISTRATION + "validatingadmissionpolicies";
     private static final String BINDINGS = REGISTRATION + "validatingadmissionpolicybindings";

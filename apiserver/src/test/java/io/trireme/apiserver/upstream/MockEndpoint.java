@@ -40,7 +40,7 @@ public final class MockEndpoint implements AutoCloseable {
     /** The body of a redirect is its location. */
     public record Response(int status, String body) {}
 
-    /** Makes the response to a call, and may block. */
+    /** Builds the response to a call, and may block. */
     public interface Responder {
         Response respond(Call call) throws InterruptedException;
     }

@@ -31,7 +31,7 @@ final class OutsideClient implements AutoCloseable {
     /** A node's MAC address ends with its IP address, and node-1 has 172.30.0.101. */
     private static final Pattern MAC = Pattern.compile("lladdr 02:00:ac:1e:00:(..)");
 
-    /** What a successful connection does. */
+    /** The traffic on a connection that succeeded. */
     @FunctionalInterface
     interface Exchange {
         Exchange CONNECT_ONLY = _ -> {};

@@ -169,13 +169,13 @@ final class HaproxyProviderIT {
         text.getSpec().setLoadBalancerSourceRanges(List.of("10.0.0.0/8\n  bind :1"));
         Service busy = service("busy", 30_000);
 
-        assertTrue(refusal(provider, udp).contains("is not TCP"));
-        assertTrue(refusal(provider, text).contains("is not a CIDR"));
+        assertTrue(rejection(provider, udp).contains("is not TCP"));
+        assertTrue(rejection(provider, text).contains("is not a CIDR"));
         assertThrows(
                 IllegalArgumentException.class,
                 () -> provider.ensure(service("../web\nglobal", 30_000), List.of()));
         try (var _ = new ServerSocket(port, 1, InetAddress.ofLiteral(ADDRESS))) {
-            assertTrue(refusal(provider, busy).contains("cannot listen at " + ADDRESS));
+            assertTrue(rejection(provider, busy).contains("cannot listen at " + ADDRESS));
         }
         assertFalse(
                 Files.readString(root.resolve("log")).contains("Reloading"),
@@ -191,7 +191,7 @@ final class HaproxyProviderIT {
     void fileThatHaproxyRejectsIsTakenBack() throws Exception {
         Files.writeString(directory.resolve("own.cfg"), "not accepted\n");
 
-        assertTrue(refusal(provider(), service("web", 30_000)).contains("HAProxy rejected"));
+        assertTrue(rejection(provider(), service("web", 30_000)).contains("HAProxy rejected"));
 
         assertFalse(Files.exists(directory.resolve("shop.web.cfg")));
     }
@@ -263,7 +263,7 @@ final class HaproxyProviderIT {
         return HaproxyProvider.open(POOL, directory, root.resolve("master"));
     }
 
-    private static String refusal(HaproxyProvider provider, Service service)
+    private static String rejection(HaproxyProvider provider, Service service)
             throws InterruptedException {
         return ((Outcome.Refused) provider.ensure(service, List.of(service))).why();
     }

@@ -63,8 +63,8 @@ public record AuditSettings(
     }
 
     /**
-     * The store owns every file in data-dir, so the default lies beside it. It has the server's
-     * name, because several data directories may share a parent.
+     * The store owns every file in data-dir, so the default is beside it. It has the server's name,
+     * because several data directories may share a parent.
      */
     private static Optional<Path> log(Settings settings) {
         Path data = settings.requirePath("data-dir").toAbsolutePath().normalize();

@@ -21,7 +21,7 @@ final class CipherPool {
         this.transformation = transformation;
     }
 
-    /** A cipher for the caller alone, who must initialize it. Never waits for one. */
+    /** A cipher for exclusive use, which the caller must initialize. Never waits for one. */
     Cipher take() throws GeneralSecurityException {
         Cipher cipher = idle.poll();
         return cipher == null ? Cipher.getInstance(transformation) : cipher;

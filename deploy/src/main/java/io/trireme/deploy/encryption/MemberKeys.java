@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * The record that each server publishes in the store about itself.
  *
- * @param clusterId tells the records that came with a restored backup from current ones
+ * @param clusterId distinguishes current records from those of a restored backup
  * @param keyFile the path of its encryption keys, where a restore on the same machine finds them
  * @param keys the ids of those keys
  * @param rules of its EncryptionConfiguration

@@ -32,7 +32,7 @@ public record SecretsStatus(
     public static final String VERSION_TOO_LOW =
             "encryption needs cluster version 2; upgrade all servers and run `trireme upgrade finish`";
 
-    /** How far the current generation is. */
+    /** The progress of the current key generation. */
     public enum Progress {
         rewriting,
         erasing,

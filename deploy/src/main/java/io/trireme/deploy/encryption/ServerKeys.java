@@ -25,7 +25,7 @@ import java.util.concurrent.locks.ReentrantLock;
 final class ServerKeys {
     private static final Logger log = LoggerFactory.getLogger(ServerKeys.class);
 
-    /** How long a new cluster's first protected write waits for the keyring. */
+    /** The longest wait of a new cluster's first protected write for the keyring. */
     private static final Duration FOUNDING_WAIT = Duration.ofSeconds(5);
 
     private static final Duration POLL = Duration.ofMillis(10);
@@ -171,7 +171,7 @@ final class ServerKeys {
 
     /**
      * The codec for a protected write. A new cluster gets its keyring moments after its first
-     * election, and waiting for that spares it a migration.
+     * election, and waiting for that avoids a migration.
      */
     Codec forWrite() {
         long start = System.nanoTime();

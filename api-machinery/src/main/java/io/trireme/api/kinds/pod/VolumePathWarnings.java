@@ -9,7 +9,7 @@ import tools.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Warnings for files of a volume whose paths are equal, or lie inside one another. */
+/** Warnings for files of a volume whose paths are equal, or nested. */
 final class VolumePathWarnings {
     /**
      * Each file is compared with all before it. A volume with more files is compared up to here.

@@ -9,8 +9,8 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * A pod that gets a node gets the labels that say in which region and zone it is, so that programs
- * in it can be told without a right to read nodes (KEP-4742). The node's values win.
+ * Copies the region and zone labels of a node to each pod that is bound to it, so that the pod can
+ * read them without permission to read nodes (KEP-4742). The node's values win.
  */
 public final class PodTopologyLabels implements Admission {
     private static final GroupResource NODES = new GroupResource("", "nodes");
