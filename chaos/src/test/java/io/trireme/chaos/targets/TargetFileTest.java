@@ -42,7 +42,7 @@ final class TargetFileTest {
                   start: shared
                 machines:
                 - name: a
-                - {name: b, host: b.test, node: n, api: "https://b.test:6443", commands: {start: own}}
+                - {name: b, host: b.test, node: m, api: "https://b.test:6443", commands: {start: own}}
                 """;
 
         TargetFile file = read("\ufeff" + text.replace("\n", "\r\n"));
@@ -61,7 +61,7 @@ final class TargetFileTest {
                                 "b",
                                 "b.test",
                                 Optional.of(URI.create("https://b.test:6443")),
-                                "n",
+                                "m",
                                 Map.of(Action.KILL, "one\ntwo\n", Action.START, "own"))),
                 file.machines());
     }
