@@ -135,8 +135,11 @@ final class RequestMetrics {
         if (CONNECTED.contains(info.subresource())) {
             return "CONNECT";
         }
+        if (info.isWatch()) {
+            return "WATCH";
+        }
         return switch (info.verb()) {
-            case "get", "list", "watch", "deletecollection", "delete", "head", "options" ->
+            case "get", "list", "deletecollection", "delete", "head", "options" ->
                     info.verb().toUpperCase(Locale.ROOT);
             case "create", "post" -> "POST";
             case "update", "put" -> "PUT";

@@ -84,14 +84,14 @@ final class ClusterObserver implements AutoCloseable {
             return;
         }
         try {
-            elected.byRole()
-                    .forEach(
-                            (role, lease) -> {
-                                if (leases.observe(
-                                        role, lease, clock.instant(), System.nanoTime())) {
-                                    onChange.run();
-                                }
-                            });
+            var present = elected.byRole();
+            leases.retain(present.keySet());
+            present.forEach(
+                    (role, lease) -> {
+                        if (leases.observe(role, lease, clock.instant(), System.nanoTime())) {
+                            onChange.run();
+                        }
+                    });
             leaseVersions = versions;
         } catch (StoreException e) {
             log.atDebug().setCause(e).log("cannot read the Leases");
@@ -177,9 +177,9 @@ final class ClusterObserver implements AutoCloseable {
         }
     }
 
+    /** Peers get reports until the store closes, so that their last one is complete. */
     @Override
     public void close() {
-        store.reports().serve(_ -> Bytes.EMPTY);
         subscription.ifPresent(ClusterMonitor::unsubscribe);
         nodes.close();
     }

@@ -10,8 +10,8 @@ import java.util.Optional;
 /**
  * Derives events from successive views. Pure, and used by one thread.
  *
- * <p>Each server records what it alone can say: whom it reaches, and whether it has a quorum. A
- * change of members is recorded by the Raft leader, and copied by the others.
+ * <p>Each server records its own view of reachability and of the quorum. A change of members is
+ * recorded by the Raft leader, and copied by the others.
  */
 final class EventDetector {
     private final LeadershipEvents leaderships = new LeadershipEvents();

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 
@@ -50,6 +51,11 @@ final class LeaseTracker {
                                 ? before.handover()
                                 : Optional.of(handover(before, lease, nanos))));
         return !sameTerm;
+    }
+
+    /** Forgets the Leases of other roles, which were deleted. */
+    void retain(Set<String> roles) {
+        sightings.keySet().retainAll(roles);
     }
 
     private Sighting first(Elected lease, Instant now, long nanos) {
