@@ -35,6 +35,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -139,6 +140,11 @@ public final class ApiServer implements AutoCloseable {
      * @throws ServerStartException if a file is unusable or the address is in use
      */
     public static ApiServer open(ApiServerConfig config, ApiServerParts parts) {
+        return open(config, parts, (_, _) -> Optional.empty());
+    }
+
+    /** As {@link #open(ApiServerConfig, ApiServerParts)}, and serves files to everyone. */
+    public static ApiServer open(ApiServerConfig config, ApiServerParts parts, PublicFiles files) {
         var server = new ApiServer(config, parts);
         server.auditor.start();
         server.authentication.start();
@@ -146,7 +152,7 @@ public final class ApiServer implements AutoCloseable {
             server.http =
                     HttpServer.open(
                             config.http(),
-                            server.chain,
+                            new PublicFilesHandler(files, server.chain),
                             server.failures,
                             parts.clock(),
                             parts.metrics());
