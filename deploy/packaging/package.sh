@@ -14,7 +14,7 @@ root=${here%/deploy/packaging}
 
 # java.desktop has java.beans, which SnakeYAML uses. jdk.jcmd and jdk.jfr are for diagnosis.
 modules=java.base,java.desktop,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml
-modules+=,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns
+modules+=,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns
 modules+=,jdk.net,jdk.security.auth,jdk.unsupported
 size_max=$((150 << 20))
 

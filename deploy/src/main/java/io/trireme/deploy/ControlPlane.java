@@ -28,6 +28,7 @@ import io.trireme.deploy.config.DefaultRoute;
 import io.trireme.deploy.config.EtcdDoor;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.console.ConsolePage;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.encryption.SecretsRoutes;
 import io.trireme.deploy.join.JoinRoutes;
@@ -216,7 +217,8 @@ public final class ControlPlane implements AutoCloseable {
                                         metrics,
                                         sources,
                                         clock,
-                                        random)));
+                                        random),
+                                new ConsolePage()::find));
         system.complete(client(api, "system:serviceaccount:kube-system:node-controller"));
         log.atInfo()
                 .addKeyValue("server", config.name())

@@ -4,6 +4,7 @@ import io.trireme.deploy.command.AgentCommand;
 import io.trireme.deploy.command.BalancerCommand;
 import io.trireme.deploy.command.CertificatesCommand;
 import io.trireme.deploy.command.ChaosCommand;
+import io.trireme.deploy.command.ConsoleCommand;
 import io.trireme.deploy.command.DownCommand;
 import io.trireme.deploy.command.ExplainCommand;
 import io.trireme.deploy.command.HaproxyCommand;
@@ -49,6 +50,7 @@ import java.nio.file.Path;
             KubeconfigCommand.class,
             UpCommand.class,
             StatusCommand.class,
+            ConsoleCommand.class,
             ExplainCommand.class,
             ChaosCommand.class,
             DownCommand.class,

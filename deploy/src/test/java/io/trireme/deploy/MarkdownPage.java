@@ -24,7 +24,7 @@ record MarkdownPage(Path file, String text) {
         return new MarkdownPage(file, Files.readString(file));
     }
 
-    /** The pages below a directory, without hidden directories and build output. */
+    /** The pages below a directory, without hidden directories, build output and npm packages. */
     static List<MarkdownPage> below(Path directory) throws IOException {
         List<Path> entries;
         try (var listing = Files.list(directory)) {
@@ -37,7 +37,8 @@ record MarkdownPage(Path file, String text) {
                 pages.add(read(entry));
             } else if (Files.isDirectory(entry)
                     && !name.startsWith(".")
-                    && !name.equals("target")) {
+                    && !name.equals("target")
+                    && !name.equals("node_modules")) {
                 pages.addAll(below(entry));
             }
         }

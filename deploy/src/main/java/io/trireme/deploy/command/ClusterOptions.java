@@ -31,6 +31,11 @@ final class ClusterOptions {
                             + " or in DIR with --dir or a package)")
     private Path kubeconfig;
 
+    /** The directory that {@code --dir} names. */
+    Optional<Path> named() {
+        return Optional.ofNullable(folder).map(ClusterOptions::absolute);
+    }
+
     LocalCluster.Place place() {
         return place(Optional.ofNullable(folder), Optional.ofNullable(kubeconfig));
     }

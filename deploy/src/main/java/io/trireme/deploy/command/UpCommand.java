@@ -179,6 +179,9 @@ public final class UpCommand implements Callable<Integer> {
         out.println("Next:");
         out.println("  export KUBECONFIG=" + ShellText.quoted(cluster.kubeconfig().toString()));
         out.println("  kubectl get nodes -o wide");
+        String dir =
+                options.named().map(one -> " --dir " + ShellText.quoted(one.toString())).orElse("");
+        out.println("  " + CommandHint.of("console" + dir));
     }
 
     private void join(String server, PrintWriter out) throws IOException, InterruptedException {

@@ -1,0 +1,161 @@
+// The documents that servers send, and the page's state.
+
+/**
+ * @typedef {object} Server
+ * @property {string} name
+ * @property {string | null} apiUrl
+ * @property {boolean | null} reachable
+ * @property {number | null} ageSeconds
+ * @property {boolean | null} ready
+ * @property {string | null} reason
+ * @property {string} role
+ * @property {boolean} voter
+ * @property {number | null} term
+ * @property {number | null} index
+ * @property {number | null} lag
+ * @property {string | null} release
+ * @property {string | null} certificatesExpire
+ * @property {boolean} safeToStop
+ * @property {string | null} stopReason
+ */
+
+/**
+ * @typedef {object} Leader
+ * @property {string} role
+ * @property {string | null} leader
+ * @property {string | null} server
+ * @property {string | null} token
+ * @property {string | null} since
+ * @property {number | null} ageSeconds
+ * @property {boolean} lapsed
+ */
+
+/**
+ * @typedef {object} Cluster
+ * @property {string} server
+ * @property {string} time
+ * @property {number | null} clusterVersion
+ * @property {{available: boolean, ageSeconds: number | null, voters: number, needed: number,
+ *   healthy: number, failuresTolerated: number}} quorum
+ * @property {Server[]} servers
+ * @property {Leader[]} leaders
+ * @property {string[]} warnings
+ * @property {{usedBytes: number | null, quotaBytes: number | null, full: boolean}} store
+ * @property {{scheduled: boolean, last: string | null, server: string | null}} backup
+ * @property {{total: number | null, ready: number | null} | null} nodes
+ * @property {Writes | null} writes
+ * @property {{reached: number, next: string | null,
+ *   levels: {level: number, name: string, met: boolean, needs: string | null}[]}} level
+ */
+
+/** @typedef {{perSecond: number | null, p50Millis: number | null, p99Millis: number | null}} Writes */
+/** @typedef {Writes & {time: number}} Sample */
+
+/**
+ * @typedef {object} ClusterEvent
+ * @property {string} time
+ * @property {string} type
+ * @property {string | null} role
+ * @property {string | null} to
+ * @property {string} message
+ */
+
+/** @typedef {{name: string, status: string, roles: string, version: string, address: string}} NodeRow */
+
+/**
+ * @typedef {object} NodeObject
+ * @property {{labels?: Record<string, string>}} metadata
+ * @property {{taints?: {key: string, value?: string, effect: string}[]}} [spec]
+ * @property {{conditions?: {type: string, status: string, message?: string}[]}} [status]
+ */
+
+/** @typedef {{status: number, message: string}} Failure The status is 0 without a response. */
+
+/**
+ * @template T
+ * @typedef {object} Feed
+ * @property {T | null} value kept after a failure
+ * @property {number} time when the value was last known to be current, on the page's clock
+ * @property {Failure | null} failure
+ */
+
+/**
+ * @typedef {object} State
+ * @property {boolean} proxied whether `trireme console` serves the page
+ * @property {{rejected: boolean} | null} login present while the page asks for a credential
+ * @property {boolean} hasToken
+ * @property {Feed<Cluster>} cluster
+ * @property {Feed<ClusterEvent[]>} events
+ * @property {Feed<Map<string, NodeRow>>} nodes
+ * @property {Sample[]} samples
+ * @property {number} timelineSeconds
+ * @property {string} nodeFilter
+ * @property {number} nodePage
+ * @property {{name: string, object: NodeObject | null, failure: Failure | null} | null} openNode
+ */
+
+/**
+ * A cluster document at the moment of rendering.
+ * @typedef {object} Snapshot
+ * @property {Cluster} cluster
+ * @property {number} age seconds since it arrived
+ * @property {boolean} stale
+ * @property {number} now on the server's clock, which its timestamps are compared with
+ */
+
+/** A server sends a document every second. */
+const STALE_SECONDS = 2.5;
+
+export const SAMPLE_SECONDS_MAX = 300;
+
+/**
+ * @param {boolean} proxied
+ * @returns {State}
+ */
+export function initialState(proxied) {
+    return {
+        proxied,
+        login: null,
+        hasToken: false,
+        cluster: { value: null, time: 0, failure: null },
+        events: { value: null, time: 0, failure: null },
+        nodes: { value: null, time: 0, failure: null },
+        samples: [],
+        timelineSeconds: 300,
+        nodeFilter: "",
+        nodePage: 0,
+        openNode: null,
+    };
+}
+
+/**
+ * @param {Feed<Cluster>} feed
+ * @param {number} time on the page's clock
+ * @returns {Snapshot | null}
+ */
+export function snapshotOf({ value, time: arrived, failure }, time) {
+    const age = (time - arrived) / 1000;
+    return (
+        value && {
+            cluster: value,
+            age,
+            stale: failure !== null || age > STALE_SECONDS,
+            now: Date.parse(value.time) + age * 1000,
+        }
+    );
+}
+
+/**
+ * @param {Sample[]} samples
+ * @param {Writes | null} writes
+ * @param {number} time
+ */
+export function withSample(samples, writes, time) {
+    const kept = samples.filter((sample) => time - sample.time <= SAMPLE_SECONDS_MAX * 1000);
+    return writes ? [...kept, { ...writes, time }] : kept;
+}
+
+/** @param {Leader} leader */
+export function isLeading(leader) {
+    return Boolean(leader.leader) && !leader.lapsed;
+}

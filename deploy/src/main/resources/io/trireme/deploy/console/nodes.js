@@ -1,0 +1,151 @@
+// The nodes, a page at a time, with those that need attention first.
+
+import { h } from "./dom.js";
+import { UNKNOWN, count, number } from "./format.js";
+import { feedBadge, panel, placeholder, replicatedBadge, status, table } from "./parts.js";
+
+/** @import {NodeRow, Snapshot, State} from "./model.js" */
+
+const PAGE_SIZE = 8;
+const RIGHT = "list and watch nodes";
+const NAMES = new Intl.Collator("en", { numeric: true });
+
+/** @param {NodeRow} node */
+function conditionOf(node) {
+    const [ready, cordoned] = node.status.split(",");
+    if (ready !== "Ready") {
+        const text = cordoned ? "Not ready, cordoned" : "Not ready";
+        return { rank: 0, tone: /** @type {const} */ ("bad"), text };
+    }
+    return cordoned
+        ? { rank: 1, tone: /** @type {const} */ ("warning"), text: "Cordoned" }
+        : { rank: 2, tone: /** @type {const} */ ("good"), text: "Ready" };
+}
+
+/**
+ * @param {Iterable<NodeRow>} all
+ * @param {string} filter text that any column must contain
+ * @param {number} wanted the page, from 0; the nearest one that exists is returned
+ */
+export function pageOfNodes(all, filter, wanted) {
+    const text = filter.trim().toLowerCase();
+    const matches = [...all]
+        .map((node) => ({ node, ...conditionOf(node) }))
+        .filter(
+            (row) =>
+                !text ||
+                [row.text, ...Object.values(row.node)].join("\n").toLowerCase().includes(text),
+        )
+        .sort((a, b) => a.rank - b.rank || NAMES.compare(a.node.name, b.node.name));
+    const pages = Math.max(1, Math.ceil(matches.length / PAGE_SIZE));
+    const page = Math.max(0, Math.min(wanted, pages - 1));
+    const rows = matches.slice(page * PAGE_SIZE, (page + 1) * PAGE_SIZE);
+    return { rows, page, pages, total: matches.length };
+}
+
+/**
+ * @param {State} state
+ * @param {Snapshot | null} snapshot
+ * @param {number} time
+ */
+export function nodes({ nodes: feed, nodeFilter, nodePage, openNode }, snapshot, time) {
+    if (!feed.value) {
+        return panel("nodes", "Nodes", null, placeholder(feed.failure, RIGHT));
+    }
+    const { rows, page, pages, total } = pageOfNodes(feed.value.values(), nodeFilter, nodePage);
+    const old = (snapshot && replicatedBadge(snapshot)) || feedBadge(feed, time);
+    const filter = h("input", {
+        id: "node-filter",
+        type: "search",
+        value: nodeFilter,
+        placeholder: "Filter",
+        "aria-label": "Filter nodes",
+    });
+    const cells = rows.map(({ node, tone, text }) => [
+        h(
+            "button.link",
+            {
+                type: "button",
+                name: "node",
+                value: node.name,
+                "aria-expanded": String(node.name === openNode?.name),
+            },
+            node.name,
+        ),
+        old ? status("unknown", `Was ${text.toLowerCase()}`) : status(tone, text),
+        node.roles || UNKNOWN,
+        node.address || UNKNOWN,
+        node.version || UNKNOWN,
+    ]);
+    return panel(
+        "nodes",
+        "Nodes",
+        [old, filter],
+        total > 0
+            ? table(["th:Node", "td:State", "td:Roles", "td:Address", "td:Version"], cells)
+            : h(
+                  "p.empty",
+                  {},
+                  feed.value.size > 0 ? "No node matches the filter." : "The cluster has no nodes.",
+              ),
+        openNode && details(openNode),
+        pages > 1 &&
+            h(
+                "nav.pager",
+                { "aria-label": "Pages of nodes" },
+                h(
+                    "span",
+                    {},
+                    `${count(total, "node")}, page ${number(page + 1)} of ${number(pages)}`,
+                ),
+                pageButton("Previous", page - 1, pages),
+                pageButton("Next", page + 1, pages),
+            ),
+    );
+}
+
+/**
+ * A button that is only marked as disabled keeps the keyboard's focus.
+ * @param {string} label
+ * @param {number} value
+ * @param {number} pages
+ */
+function pageButton(label, value, pages) {
+    const disabled = String(value < 0 || value >= pages);
+    return h(
+        "button",
+        { type: "button", name: "node-page", value, "aria-disabled": disabled },
+        label,
+    );
+}
+
+/** @param {NonNullable<State["openNode"]>} open */
+function details({ name, object, failure }) {
+    if (!object || failure) {
+        return h("p.note", {}, `${name}: ${failure?.message ?? "loading…"}`);
+    }
+    const groups = {
+        Conditions: (object.status?.conditions ?? []).map(
+            (one) => `${one.type}=${one.status}${one.message ? `: ${one.message}` : ""}`,
+        ),
+        Taints: (object.spec?.taints ?? []).map(
+            (one) => `${one.key}${one.value ? `=${one.value}` : ""}:${one.effect}`,
+        ),
+        Labels: Object.entries(object.metadata.labels ?? {}).map(
+            ([key, value]) => `${key}=${value}`,
+        ),
+    };
+    return h(
+        "div.details",
+        {},
+        h("h3", {}, name),
+        h(
+            "dl",
+            {},
+            Object.entries(groups).flatMap(([title, lines]) => [
+                h("dt", {}, title),
+                h("dd", {}, lines.length > 0 ? lines.map((line) => h("code", {}, line)) : "None"),
+            ]),
+        ),
+    );
+}

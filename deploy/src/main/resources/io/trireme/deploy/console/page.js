@@ -1,0 +1,184 @@
+// The whole page as a function of the state.
+
+import { charts } from "./charts.js";
+import { facts, leaders, level, servers } from "./cluster.js";
+import { h } from "./dom.js";
+import { capitalized } from "./format.js";
+import { snapshotOf } from "./model.js";
+import { nodes } from "./nodes.js";
+import { icon, placeholder, status } from "./parts.js";
+import { timeline } from "./timeline.js";
+import { health, maintenance } from "./verdict.js";
+
+/** @import {Snapshot, State} from "./model.js" */
+/** @import {Answer} from "./verdict.js" */
+
+/**
+ * @param {State} state
+ * @param {number} time on the page's clock
+ */
+export function pageOf(state, time) {
+    if (state.login) {
+        return {
+            title: "Sign in · Trireme",
+            children: [banner(state, null), login(state.proxied, state.login.rejected)],
+        };
+    }
+    const snapshot = snapshotOf(state.cluster, time);
+    const right = "get /trireme/v1/cluster (ClusterRole trireme:operator)";
+    const main = h(
+        snapshot?.stale ? "main.stale" : "main",
+        {},
+        snapshot
+            ? verdict(state, snapshot)
+            : h("section.panel", { id: "verdict" }, placeholder(state.cluster.failure, right)),
+        snapshot && facts(snapshot),
+        snapshot && servers(snapshot),
+        snapshot && leaders(snapshot),
+        timeline(state, snapshot, time),
+        snapshot && charts(state.samples, snapshot, time),
+        nodes(state, snapshot, time),
+        snapshot && level(snapshot),
+    );
+    return {
+        title: snapshot ? `${health(snapshot).title} · Trireme` : "Trireme",
+        children: [banner(state, snapshot), main, announcement(snapshot)],
+    };
+}
+
+/**
+ * @param {State} state
+ * @param {Snapshot | null} snapshot
+ */
+function banner(state, snapshot) {
+    return h(
+        "header.banner",
+        {},
+        h("h1", {}, h("img", { src: "icon.svg", alt: "" }), "Trireme", h("span", {}, "Console")),
+        snapshot &&
+            h(
+                "p",
+                { id: "connection" },
+                snapshot.stale
+                    ? status("unknown", "Reconnecting…")
+                    : status("good", `Live from ${snapshot.cluster.server}`),
+            ),
+        state.hasToken && h("button", { type: "button", name: "sign-out" }, "Sign out"),
+    );
+}
+
+/**
+ * For screen readers. It has no ages, so that it is read out only when the state changes.
+ * @param {Snapshot | null} snapshot
+ */
+function announcement(snapshot) {
+    const leader = snapshot?.cluster.servers.find((server) => server.role === "leader");
+    return h(
+        "p.visually-hidden",
+        { role: "status" },
+        snapshot && `${health(snapshot).title}.`,
+        leader && !snapshot?.stale && ` The Raft leader is ${leader.name}.`,
+    );
+}
+
+/**
+ * @param {State} state
+ * @param {Snapshot} snapshot
+ */
+function verdict(state, snapshot) {
+    const cluster = health(snapshot);
+    const lost = snapshot.stale || !snapshot.cluster.quorum.available;
+    return h(
+        `section.verdict.${cluster.tone}`,
+        { id: "verdict", "aria-label": "Summary" },
+        answer("health", "Is the cluster healthy?", cluster),
+        answer("maintenance", "Can I take a server down now?", maintenance(snapshot)),
+        lost && advice(state, snapshot),
+        !lost &&
+            snapshot.cluster.warnings.map((text) =>
+                h("p.advice", {}, status("warning", `${capitalized(text)}.`)),
+            ),
+    );
+}
+
+/**
+ * @param {string} id
+ * @param {string} question
+ * @param {Answer} reply
+ */
+function answer(id, question, { tone, title, detail }) {
+    return h(
+        "div.answer",
+        { id },
+        icon(tone),
+        h("div", {}, h("h2", {}, question), h("strong", {}, title), h("p", {}, detail)),
+    );
+}
+
+/**
+ * @param {State} state
+ * @param {Snapshot} snapshot
+ */
+function advice({ proxied, cluster: { failure } }, { cluster, stale }) {
+    const cause = stale && failure ? `${capitalized(failure.message)}. ` : "";
+    if (proxied) {
+        const next = stale
+            ? "Retrying. If trireme console is still running, it moves to the first server that responds."
+            : "trireme console moves to a server with a quorum as soon as there is one.";
+        return h("p.advice", {}, cause, next);
+    }
+    const links = cluster.servers
+        .filter(({ name, apiUrl }) => name !== cluster.server && apiUrl?.startsWith("https://"))
+        .map(({ name, apiUrl }) => h("a", { href: `${apiUrl}/trireme/console/` }, name));
+    return h(
+        "p.advice",
+        {},
+        cause,
+        stale ? `Retrying ${cluster.server}.` : `This is the view of ${cluster.server}.`,
+        links.length > 0 && " Open the console of another server:",
+        links,
+    );
+}
+
+/**
+ * The field has no name, so that no submission can put the token into a URL.
+ * @param {boolean} proxied
+ * @param {boolean} rejected
+ */
+function login(proxied, rejected) {
+    const credential = proxied ? "access code" : "bearer token";
+    const help = proxied
+        ? ["Enter the code that ", h("code", {}, "trireme console"), " printed in its terminal."]
+        : [
+              "Use a token with the ClusterRole ",
+              h("code", {}, "trireme:operator"),
+              ". It stays in this tab. With a kubeconfig, run ",
+              h("code", {}, "trireme console"),
+              " instead.",
+          ];
+    return h(
+        "main.login",
+        {},
+        h(
+            "form.panel",
+            { method: "post" },
+            h("h2", {}, "Sign in"),
+            h("p", { id: "token-help" }, help),
+            h("label", { for: "token" }, capitalized(credential)),
+            h("input", {
+                id: "token",
+                type: "password",
+                autocomplete: "off",
+                required: true,
+                "aria-describedby": "token-help",
+                "aria-invalid": String(rejected),
+            }),
+            h(
+                "p",
+                { role: "alert" },
+                rejected && status("bad", `The ${credential} is wrong or has expired.`),
+            ),
+            h("button.primary", { type: "submit" }, "Sign in"),
+        ),
+    );
+}

@@ -1,0 +1,59 @@
+package io.trireme.deploy.console;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+final class ConsolePageTest {
+    private static final Path FILES = Path.of("src/main/resources/io/trireme/deploy/console");
+
+    private final ConsolePage page = new ConsolePage();
+
+    @Test
+    void everyFileIsServedWithThePolicyAndAllAreUnder300KiB() throws IOException {
+        long bytes = 0;
+        try (var files = Files.list(FILES)) {
+            for (Path file : files.toList()) {
+                var reply =
+                        page.find("GET", "/trireme/console/" + file.getFileName()).orElseThrow();
+
+                assertArrayEquals(Files.readAllBytes(file), reply.body(), file::toString);
+                String policy = reply.headers().first("Content-Security-Policy").orElseThrow();
+                assertTrue(policy.startsWith("default-src 'none'; script-src 'self';"), policy);
+                bytes += reply.body().length;
+            }
+        }
+        assertTrue(bytes > 0 && bytes < 300 * 1024, bytes + " bytes");
+    }
+
+    @Test
+    void nothingElseOfTheClassPathIsServed() {
+        for (String name :
+                List.of("ConsolePage.class", "../trireme-openapi.json", "/logback.xml", "no.js")) {
+            assertEquals(404, page.find("GET", "/trireme/console/" + name).orElseThrow().status());
+        }
+    }
+
+    @Test
+    void otherPathsAreLeftToTheApi() {
+        for (String path : List.of("/trireme/v1/cluster", "/trireme/consoles", "/", "/api")) {
+            assertEquals(Optional.empty(), page.find("GET", path));
+        }
+    }
+
+    @Test
+    void thePathWithoutItsSlashRedirects() {
+        var reply = page.find("GET", "/trireme/console").orElseThrow();
+
+        assertEquals(302, reply.status());
+        assertEquals(Optional.of("/trireme/console/"), reply.headers().first("Location"));
+    }
+}

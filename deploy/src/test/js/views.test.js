@@ -1,0 +1,113 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { axisTop, runsOf } from "../../main/resources/io/trireme/deploy/console/charts.js";
+import { initialState } from "../../main/resources/io/trireme/deploy/console/model.js";
+import { pageOfNodes } from "../../main/resources/io/trireme/deploy/console/nodes.js";
+import { pageOf } from "../../main/resources/io/trireme/deploy/console/page.js";
+import { termsOf } from "../../main/resources/io/trireme/deploy/console/timeline.js";
+import { NOW, at, healthyCluster } from "./cluster.js";
+
+const elected = (seconds, to) => ({ time: at(seconds), type: "election", role: "store", to });
+const quorum = (seconds, change) => ({ time: at(seconds), type: `quorum-${change}`, role: null });
+
+/** The terms of a store whose leader has been "a" for 60 s. */
+function terms(...events) {
+    return termsOf(events, healthyCluster().leaders[0], NOW).map(
+        ({ holder, start, end }) => `${holder} ${(start - NOW) / 1000} ${(end - NOW) / 1000}`,
+    );
+}
+
+test("a term ends with the next election", () => {
+    assert.deepEqual(terms(elected(-90, "b"), elected(-60, "a")), ["b -90 -60", "a -60 0"]);
+});
+
+test("nobody leads without a quorum", () => {
+    const outage = [quorum(-40, "lost"), quorum(-30, "restored")];
+    assert.deepEqual(terms(elected(-60, "a"), ...outage), ["a -60 -40", "a -30 0"]);
+    assert.deepEqual(terms(...outage), ["a -60 -40", "a -30 0"]);
+    assert.deepEqual(terms(quorum(-40, "lost")), ["a -60 -40"]);
+});
+
+test("a chart is not drawn across a gap or an unknown value", () => {
+    const samples = [
+        [0, 1],
+        [1000, 2],
+        [5000, 3],
+        [6000, null],
+        [7000, 4],
+    ];
+    assert.deepEqual(
+        runsOf(
+            samples.map(([time, p99Millis]) => ({ time, p99Millis })),
+            "p99Millis",
+        ),
+        [
+            [
+                [0, 1],
+                [1000, 2],
+            ],
+            [[5000, 3]],
+            [[7000, 4]],
+        ],
+    );
+    assert.deepEqual([0, 3, 10, 61].map(axisTop), [1, 4, 10, 100]);
+});
+
+test("of 5,000 nodes, those that need attention come first", () => {
+    const states = { 4000: "Unknown", 300: "Ready,SchedulingDisabled" };
+    const all = Array.from({ length: 5000 }, (_, i) => ({
+        name: `n${i}`,
+        status: states[i] ?? "Ready",
+    }));
+    const names = (filter, page) => pageOfNodes(all, filter, page).rows.map((row) => row.node.name);
+
+    assert.deepEqual(names("", 0), ["n4000", "n300", "n0", "n1", "n2", "n3", "n4", "n5"]);
+    assert.deepEqual(names(" Cordoned ", 7), ["n300"]);
+});
+
+function rendered(change) {
+    const state = initialState(false);
+    state.cluster.value = healthyCluster();
+    change(state);
+    return JSON.stringify(pageOf(state, 10_000));
+}
+
+test("only https addresses become links", () => {
+    const page = rendered(({ cluster }) => {
+        cluster.value.servers[1].apiUrl = "javascript:alert(1)";
+    });
+    assert.deepEqual(page.match(/"href":"[^"]*"/g), [
+        '"href":"https://c.example:6443/trireme/console/"',
+    ]);
+});
+
+test("a missing right is named, and the other panels are shown", () => {
+    const page = rendered((state) => {
+        state.cluster = { value: null, time: 0, failure: { status: 403, message: "forbidden" } };
+        state.nodes.value = new Map([["n1", { name: "n1", status: "Ready" }]]);
+    });
+    assert.match(page, /You need the right to get \/trireme\/v1\/cluster.*"n1"/);
+});
+
+test("unknown values are not shown as null or NaN", () => {
+    const page = rendered(({ cluster }) => {
+        Object.assign(cluster.value, {
+            nodes: null,
+            writes: null,
+            store: { usedBytes: null, quotaBytes: null },
+        });
+        Object.assign(cluster.value.quorum, { available: false, ageSeconds: null });
+        Object.assign(cluster.value.servers[2], {
+            reachable: false,
+            ageSeconds: null,
+            apiUrl: null,
+        });
+        Object.assign(cluster.value.leaders[0], {
+            leader: null,
+            server: null,
+            token: null,
+            since: null,
+        });
+    });
+    assert.doesNotMatch(page, /NaN|undefined|[^:]null/);
+});
