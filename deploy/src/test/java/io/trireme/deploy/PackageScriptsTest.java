@@ -98,7 +98,7 @@ final class PackageScriptsTest {
         var ended = run("bash", home + "/bin/trireme", "logs", "--dir", empty.toString());
 
         assertEquals(
-                "trireme: no cluster in " + empty + "; create one with: trireme up",
+                "trireme: no cluster in " + empty + "; create one with: trireme up --dir " + empty,
                 ended.lines().getLast());
     }
 

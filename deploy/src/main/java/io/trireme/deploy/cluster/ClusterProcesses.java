@@ -116,7 +116,9 @@ public final class ClusterProcesses {
         if (find(server).isPresent()) {
             throw new ConfigException(
                     "%s is running; remove it first with: %s"
-                            .formatted(server, CommandHint.of("store member remove " + server)));
+                            .formatted(
+                                    server,
+                                    CommandHint.of("store member remove " + server, folder)));
         }
         var command = new ArrayList<>(command(server));
         command.add("--join=true");

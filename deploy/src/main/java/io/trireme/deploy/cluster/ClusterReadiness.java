@@ -97,7 +97,10 @@ public final class ClusterReadiness {
             if (System.nanoTime() - start > limit.toNanos()) {
                 throw new IOException(
                         "not ready after %d s: %s; see: %s"
-                                .formatted(limit.toSeconds(), missing, CommandHint.of("logs")));
+                                .formatted(
+                                        limit.toSeconds(),
+                                        missing,
+                                        CommandHint.of("logs", cluster.folder())));
             }
             Thread.sleep(POLL);
         }
@@ -211,7 +214,7 @@ public final class ClusterReadiness {
                                 + " did not start: "
                                 + cluster.processes().exitReason(name)
                                 + "\nThe other processes are running; stop them with: "
-                                + CommandHint.of("down"));
+                                + CommandHint.of("down", cluster.folder()));
             }
         }
     }

@@ -102,7 +102,7 @@ public final class LocalCluster {
                                                 "no cluster in "
                                                         + place.folder()
                                                         + "; create one with: "
-                                                        + CommandHint.of("up")));
+                                                        + CommandHint.of("up", place.folder())));
         return new LocalCluster(place.folder(), place.launcher(), layout);
     }
 
@@ -172,7 +172,7 @@ public final class LocalCluster {
                                     existing,
                                     what,
                                     wanted.get(),
-                                    CommandHint.of("down --delete")));
+                                    CommandHint.of("down --delete", place.folder())));
         }
     }
 
@@ -185,7 +185,7 @@ public final class LocalCluster {
                                     place.folder(),
                                     existing,
                                     wanted.get(),
-                                    CommandHint.of("down --delete")));
+                                    CommandHint.of("down --delete", place.folder())));
         }
     }
 

@@ -13,6 +13,7 @@ import io.trireme.chaos.targets.TargetFileException;
 import io.trireme.deploy.cluster.NodeRuntime;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ShellText;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -2,6 +2,7 @@ package io.trireme.deploy.command;
 
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.DefaultCluster;
 import io.trireme.deploy.install.MachineFiles;
 
 import picocli.CommandLine.Option;
@@ -41,12 +42,9 @@ final class ClusterOptions {
     }
 
     static LocalCluster.Place place(Optional<Path> folder, Optional<Path> kubeconfig) {
-        Path home = Path.of(System.getProperty("trireme.home", ".")).toAbsolutePath().normalize();
-        // A package's launcher names a directory, because its installation may be read-only.
-        var named =
-                folder.or(
-                        () -> Optional.ofNullable(System.getProperty("trireme.dir")).map(Path::of));
-        Path cluster = absolute(named.orElse(home.resolve(".trireme")));
+        Path home = DefaultCluster.home();
+        Path cluster = folder.map(ClusterOptions::absolute).orElseGet(DefaultCluster::directory);
+        var named = folder.or(DefaultCluster::findPackageDirectory);
         return new LocalCluster.Place(
                 cluster,
                 kubeconfig.map(ClusterOptions::absolute),

@@ -47,7 +47,8 @@ public final class ImageCommand implements Runnable {
             throw new ConfigException(
                     "the cluster in %s has hollow nodes, which need no images; real nodes come with: sudo %s"
                             .formatted(
-                                    cluster.folder(), CommandHint.of("up --runtime containerd")));
+                                    cluster.folder(),
+                                    CommandHint.of("up --runtime containerd", cluster.folder())));
         }
         var out = output.isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
         try (var _ = LocalCluster.lock(cluster.folder())) {

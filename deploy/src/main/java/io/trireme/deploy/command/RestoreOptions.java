@@ -165,9 +165,7 @@ final class RestoreOptions {
         if (!keys.settings().isEmpty()) {
             LocalSettings.change(cluster, keys.settings(), List.of());
         }
-        out.printf(
-                "%nRestored. Start it with:%n  %s %s%n",
-                CommandHint.of("up --dir"), ShellText.quoted(cluster.folder().toString()));
+        out.printf("%nRestored. Start it with:%n  %s%n", CommandHint.of("up", cluster.folder()));
     }
 
     private void restoreServer(Path configurationFile, Path backup, Optional<Path> recoveryKey)

@@ -1,5 +1,7 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.config.ShellText;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

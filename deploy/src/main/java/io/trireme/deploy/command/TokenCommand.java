@@ -7,6 +7,7 @@ import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.join.ClusterTokens;
 import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.join.JoinObjects;

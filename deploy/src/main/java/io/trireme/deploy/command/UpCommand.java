@@ -9,6 +9,7 @@ import io.trireme.deploy.cluster.NodeRuntime;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.PathKeys;
+import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.localnodes.ContainerdCluster;
 import io.trireme.deploy.localnodes.Prerequisites;
 import io.trireme.deploy.status.StatusReader;
@@ -198,7 +199,9 @@ public final class UpCommand implements Callable<Integer> {
             new ClusterReadiness(cluster, reader, tls)
                     .awaitAnswer(server, Duration.ofSeconds(waitSeconds));
         }
-        out.println("It is waiting to join. Next: " + CommandHint.of("store member add " + server));
+        out.println(
+                "It is waiting to join. Next: "
+                        + CommandHint.of("store member add " + server, cluster.folder()));
     }
 
     private static SSLContext tls(LocalCluster cluster) {

@@ -52,7 +52,7 @@ public final class ContainerdCluster {
         this.processes = cluster.processes();
         this.cgroups = new ClusterCgroups(cluster);
         this.images = new ImageArchives(cluster.folder().resolve("images"));
-        this.starter = new ProcessStarter(processes, progress);
+        this.starter = new ProcessStarter(cluster, progress);
         this.progress = progress;
     }
 
@@ -171,7 +171,7 @@ public final class ContainerdCluster {
                                 () ->
                                         new ConfigException(
                                                 "the cluster is not running; start it with: sudo "
-                                                        + CommandHint.of("up")));
+                                                        + CommandHint.of("up", cluster.folder())));
         starter.start(
                 server,
                 Placement.inNetwork(cgroups.controlPlane(), Namespaces.of(holder)),

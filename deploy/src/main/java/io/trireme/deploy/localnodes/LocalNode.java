@@ -201,6 +201,6 @@ final class LocalNode {
                                 new ConfigException(
                                         process
                                                 + " is not running; start it with: sudo "
-                                                + CommandHint.of("up")));
+                                                + CommandHint.of("up", cluster.folder())));
     }
 }

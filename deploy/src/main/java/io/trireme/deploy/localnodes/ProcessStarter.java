@@ -1,6 +1,7 @@
 package io.trireme.deploy.localnodes;
 
 import io.trireme.deploy.cluster.ClusterProcesses;
+import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.CommandHint;
 
 import java.io.IOException;
@@ -19,11 +20,13 @@ final class ProcessStarter {
     private static final List<String> GATE =
             List.of("sh", "-c", "read -r _ && exec \"$@\" </dev/null", "sh");
 
+    private final LocalCluster cluster;
     private final ClusterProcesses processes;
     private final BiConsumer<String, String> progress;
 
-    ProcessStarter(ClusterProcesses processes, BiConsumer<String, String> progress) {
-        this.processes = processes;
+    ProcessStarter(LocalCluster cluster, BiConsumer<String, String> progress) {
+        this.cluster = cluster;
+        this.processes = cluster.processes();
         this.progress = progress;
     }
 
@@ -112,7 +115,7 @@ final class ProcessStarter {
     /** Waits until a started process is ready, and fails with its last output if it exits. */
     void await(String name, Poll.Condition ready) throws IOException, InterruptedException {
         Poll.until(
-                name + "; see: " + CommandHint.of("logs " + name),
+                name + "; see: " + CommandHint.of("logs " + name, cluster.folder()),
                 () -> {
                     if (processes.find(name).isEmpty()) {
                         throw failure(name);
@@ -127,7 +130,7 @@ final class ProcessStarter {
                         + " did not start: "
                         + processes.exitReason(name)
                         + "\nThe other processes are running; stop them with: "
-                        + CommandHint.of("down"));
+                        + CommandHint.of("down", cluster.folder()));
     }
 
     /** The caller's proxies, temporary directory and the like are not valid inside the cluster. */

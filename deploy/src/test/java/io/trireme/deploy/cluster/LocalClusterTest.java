@@ -106,6 +106,17 @@ final class LocalClusterTest {
     }
 
     @Test
+    void suggestedDeletionNamesThisClusterAndNotTheDefaultOne() throws IOException {
+        Path directory = open(size(1, 0)).folder();
+
+        var error = assertThrows(ConfigException.class, () -> open(size(3, 0)));
+
+        assertTrue(
+                error.getMessage().endsWith("./trireme down --delete --dir '" + directory + "'"),
+                error::getMessage);
+    }
+
+    @Test
     void hollowNodesHaveNoUplink() {
         var error =
                 assertThrows(

@@ -1,11 +1,11 @@
-package io.trireme.deploy.command;
+package io.trireme.deploy.config;
 
 /** Text for shells. */
-final class ShellText {
+public final class ShellText {
     private ShellText() {}
 
     /** As a shell reads it: in quotes if it holds more than plain characters. */
-    static String quoted(String text) {
+    public static String quoted(String text) {
         return text.matches("[\\w@%+=:,./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }
