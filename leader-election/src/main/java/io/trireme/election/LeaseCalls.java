@@ -128,7 +128,11 @@ final class LeaseCalls {
         log.atLevel(!onlyLate && told.add(call) ? Level.WARN : Level.DEBUG)
                 .addKeyValue("lease", config.leaseName())
                 .addKeyValue("call", call)
-                .addKeyValue("reason", failure.toString())
+                .addKeyValue(
+                        "reason",
+                        failure instanceof TimeoutException
+                                ? "no response in time"
+                                : failure.toString())
                 .log("cannot access the lease; retrying");
     }
 

@@ -54,7 +54,7 @@ public final class StatusCommand implements Callable<Integer> {
                                 ? status.toJson(clock.instant(), nodes)
                                 : StatusTable.of(status, clock.instant()));
                 if (!output.isJson() && !nodes.isEmpty()) {
-                    out.println(StatusTable.ofNodes(nodes));
+                    out.println(StatusTable.ofNodes(nodes, cluster.local().folder()));
                 }
                 out.flush();
                 if (!watch) {

@@ -36,7 +36,10 @@ interface ServerDiscovery {
                 Optional<Long> pid =
                         cluster.processes().find(member.name()).map(ProcessHandle::pid);
                 String down =
-                        pid.isEmpty() ? "no process; start it with: " + CommandHint.of("up") : "";
+                        pid.isEmpty()
+                                ? "no process; start it with: "
+                                        + CommandHint.of("up", cluster.folder())
+                                : "";
                 servers.add(new Server(member.name(), member.api(), pid, down));
             }
             return servers;

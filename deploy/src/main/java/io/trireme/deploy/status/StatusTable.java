@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.status.ServerStatus.LeaseStatus;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class StatusTable {
     }
 
     /** The processes of a local cluster's real nodes, by pid. */
-    public static String ofNodes(List<LocalNodeStatus> nodes) {
+    public static String ofNodes(List<LocalNodeStatus> nodes, Path cluster) {
         var rows = new ArrayList<List<String>>();
         rows.add(List.of("NODE", "ADDRESS", "INIT", "CONTAINERD", "AGENT"));
         for (var node : nodes) {
@@ -70,7 +71,7 @@ public final class StatusTable {
                 + (running
                         ? ""
                         : "\nStart the stopped processes with: sudo "
-                                + CommandHint.of("up")
+                                + CommandHint.of("up", cluster)
                                 + "\n");
     }
 

@@ -163,12 +163,12 @@ public final class Housekeeping implements AutoCloseable {
         if (isExpected(cause)) {
             // What close() interrupts fails, too, and needs nobody's attention.
             log.atLevel(isClosed() ? Level.DEBUG : expected)
-                    .addKeyValue("chore", name)
+                    .addKeyValue("task", name)
                     .addKeyValue("reason", cause.getMessage())
                     .log("housekeeping failed; will retry");
         } else {
             log.atError()
-                    .addKeyValue("chore", name)
+                    .addKeyValue("task", name)
                     .setCause(cause)
                     .log("housekeeping failed unexpectedly; will retry");
         }
