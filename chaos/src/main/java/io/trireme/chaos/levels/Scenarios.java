@@ -8,6 +8,9 @@ import java.util.List;
 
 /** The catalogue of scenarios. */
 public final class Scenarios {
+    /** The only scenario that can start on a cluster of an older release. */
+    public static final String UPGRADE = "upgrade";
+
     private Scenarios() {}
 
     /** In the order in which they run, the lowest level first. */
@@ -22,6 +25,10 @@ public final class Scenarios {
                 new LeaderLoss(Role.CONTROLLERS, Loss.PROCESS),
                 new LeaderLoss(Role.CONTROLLERS, Loss.SILENCE),
                 new LeaderLoss(Role.SCHEDULER, Loss.PROCESS),
-                new LeaderLoss(Role.SCHEDULER, Loss.SILENCE));
+                new LeaderLoss(Role.SCHEDULER, Loss.SILENCE),
+                new MachineLoss(),
+                new MemberReplacement(),
+                new CertificateRenewal(),
+                new RollingUpgrade());
     }
 }

@@ -49,7 +49,7 @@ final class Chart {
                         Math.floor(
                                 served.stream()
                                         .mapToDouble(bucket -> power(bucket.median()))
-                                        .reduce(0, Math::min));
+                                        .reduce(1, Math::min));
         highest =
                 (int)
                         Math.ceil(
@@ -74,18 +74,22 @@ final class Chart {
         svg.element(
                 "figure",
                 () ->
-                        svg.element("figcaption", this::legend)
-                                .element("div", plot, "class", "plot"));
+                        svg.element("div", this::latencyLegend, "class", "legend")
+                                .element("div", plot, "class", "plot")
+                                .element("div", this::errorLegend, "class", "legend"));
     }
 
-    private void legend() {
+    private void latencyLegend() {
         svg.leaf(
                 "span",
                 "Latency per " + Text.duration(timeline.step()) + " (line: median, dot: slowest)");
         Stream.of(Measured.values())
                 .filter(function -> !timeline.of(function).isEmpty())
                 .forEach(this::key);
-        svg.leaf("span", "Errors");
+    }
+
+    private void errorLegend() {
+        svg.leaf("span", "Errors, also of the clients that use only the affected server");
         key(Sample.Status.FAILED);
         key(Sample.Status.UNKNOWN);
     }

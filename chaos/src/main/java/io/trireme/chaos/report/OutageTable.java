@@ -48,7 +48,7 @@ final class OutageTable {
                 });
         html.leaf(
                 "p",
-                "An outage is the longest time without a success. A dash means that it was not measured.",
+                "An outage is the longest time without a success; the application's lasts until its last failed request. A dash means not measured.",
                 "class",
                 "muted");
     }

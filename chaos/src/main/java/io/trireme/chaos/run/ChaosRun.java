@@ -129,7 +129,7 @@ public final class ChaosRun {
         if (!options.selection().includes(scenario)) {
             return notRun(scenario, scenario.name() + " was not selected");
         }
-        Optional<String> needs = Selection.needs(scenario, session.target());
+        Optional<String> needs = options.selection().needs(scenario, session.target());
         ScenarioResult result;
         if (needs.isPresent()) {
             complete &= options.selection().names().isEmpty();

@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param names those on the command line; empty for all that apply
  */
 public record Selection(List<Scenario> catalogue, List<String> names) {
+    private static final int MAINTENANCE_LEVEL = 6;
+
     /**
      * @throws IllegalArgumentException if a name is unknown
      */
@@ -49,8 +51,27 @@ public record Selection(List<Scenario> catalogue, List<String> names) {
         return catalogue.stream().filter(scenario -> levels.contains(scenario.level())).toList();
     }
 
-    /** What a target lacks for a scenario. */
-    static Optional<String> needs(Scenario scenario, Target target) {
+    /**
+     * What a target lacks for a scenario. Maintenance is slow and changes a cluster for good, so it
+     * runs unasked only where it can complete the levels.
+     */
+    Optional<String> needs(Scenario scenario, Target target) {
+        boolean unreachable =
+                names.isEmpty()
+                        && scenario.level() == MAINTENANCE_LEVEL
+                        && catalogue.stream()
+                                .anyMatch(
+                                        lower ->
+                                                lower.level() < MAINTENANCE_LEVEL
+                                                        && lacks(lower, target).isPresent());
+        return lacks(scenario, target)
+                .or(
+                        () ->
+                                Optional.of("all lower levels, or its name on the command line")
+                                        .filter(_ -> unreachable));
+    }
+
+    private static Optional<String> lacks(Scenario scenario, Target target) {
         return scenario.needs(target)
                 .or(
                         () ->

@@ -11,6 +11,7 @@ import io.trireme.chaos.targets.ServerState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,6 +32,8 @@ public final class Fault {
 
     /** The victims' pids before a loss; empty for maintenance. */
     private final Map<String, Long> pids = new TreeMap<>();
+
+    private final Map<Measured, Outage> addedOutages = new EnumMap<>(Measured.class);
 
     private long startNanos = System.nanoTime();
     private long effectNanos = startNanos;
@@ -112,6 +115,16 @@ public final class Fault {
         return servers.getFirst();
     }
 
+    /** When the fault began, by {@link System#nanoTime}. */
+    public long startNanos() {
+        return startNanos;
+    }
+
+    /** Records an outage that the scenario has measured itself. */
+    public void addOutage(Measured of, Outage outage) {
+        addedOutages.put(of, outage);
+    }
+
     /** Counts writes and reads as out while any client of the balancer waits. */
     public Fault forEveryClient() {
         everyClient = true;
@@ -170,6 +183,8 @@ public final class Fault {
         if (!caused) {
             return Optional.empty();
         }
+        var all = new EnumMap<>(addedOutages);
+        all.putAll(outages.orElseGet(this::outagesUntilNow));
         return Optional.of(
                 new FaultResult(
                         kind,
@@ -177,6 +192,6 @@ public final class Fault {
                         servers.size() == 1 ? server() : "",
                         Duration.ofNanos(startNanos - sinceNanos),
                         Duration.ofNanos(endNanos.orElseGet(System::nanoTime) - sinceNanos),
-                        outages.orElseGet(this::outagesUntilNow)));
+                        all));
     }
 }

@@ -9,8 +9,8 @@ import java.util.List;
 public enum Loss {
     PROCESS(Kind.KILL, "kill", Action.KILL, Action.START),
     SILENCE(Kind.SILENCE, "silence", Action.PARTITION, Action.HEAL),
-    /** The server and the node on its machine. */
-    MACHINE(Kind.KILL, "kill", Action.KILL_MACHINE, Action.START_MACHINE);
+    /** The server and the node on its machine, which go silent as in a power cut. */
+    MACHINE(Kind.SILENCE, "kill", Action.KILL_MACHINE, Action.START_MACHINE);
 
     final Kind kind;
     final Action cause;

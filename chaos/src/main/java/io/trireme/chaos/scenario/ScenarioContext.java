@@ -3,6 +3,7 @@ package io.trireme.chaos.scenario;
 import io.trireme.chaos.report.CheckResult;
 import io.trireme.chaos.report.FaultResult;
 import io.trireme.chaos.report.Measured;
+import io.trireme.chaos.report.Sample;
 import io.trireme.chaos.targets.Cleanup;
 import io.trireme.chaos.targets.ClusterApi;
 import io.trireme.chaos.targets.NotRunException;
@@ -106,10 +107,10 @@ public final class ScenarioContext {
         return found.getFirst();
     }
 
-    /** Starts to measure another function, and waits until it has worked once. */
-    public void measure(Measured of, Probe probe) throws InterruptedException {
-        load.probes().start(of, probe);
-        awaitLoad();
+    /** Adds a request of the scenario's own client to the charts. */
+    public void addSample(Measured of, long startNanos, long endNanos, Sample.Status status) {
+        load.measurements()
+                .add(new Measurements.Request(of, "scenario", false, startNanos, endNanos, status));
     }
 
     /** Waits until every function works, so that an outage can be put down to a fault. */
@@ -178,9 +179,19 @@ public final class ScenarioContext {
                 new Fault(
                         session, load, FaultResult.Kind.MAINTENANCE, description, List.of(server));
         faults.add(fault);
+        // Work that fails halfway cannot be undone, and what it leaves is not the cluster's fault.
+        Cleanup.Entry unfinished = onExit("complete the work on " + server, this::requireWhole);
         fault.perform(work);
         awaitWhole();
+        unfinished.run();
         fault.awaitRecovery();
+    }
+
+    private void requireWhole() throws InterruptedException {
+        Optional<String> problem = Waiting.until(session.recoveryTimeout(), cluster()::findProblem);
+        if (problem.isPresent()) {
+            throw new NotRunException(problem.get());
+        }
     }
 
     private void prepare(List<String> victims) throws InterruptedException {

@@ -12,12 +12,14 @@ public enum Action {
     PARTITION,
     /** Undoes {@link #PARTITION}. */
     HEAL,
-    /** Kills the server, and the node on its machine with all pods. */
+    /** Powers off the machine: the server, and the node with all pods. */
     KILL_MACHINE,
     /** Undoes {@link #KILL_MACHINE}. */
     START_MACHINE,
-    /** Stops the server in order and starts it again, as an upgrade does. */
-    RESTART,
+    /** Runs {@code upgrade check}, stops the server in order, and starts the new build. */
+    UPGRADE,
+    /** Runs {@code upgrade finish}. */
+    FINISH_UPGRADE,
     /** Renews the server's certificates. */
     RENEW_CERTIFICATES,
     /** Removes the server's member and data, and adds it again as a voter of the same name. */

@@ -24,8 +24,9 @@ import java.util.TreeSet;
 public final class ClusterApi implements AutoCloseable {
     public static final String CLUSTER = "/trireme/v1/cluster";
     public static final String LEADERS = "/trireme/v1/leaders";
+    public static final String MEMBERS = "/trireme/v1/members";
+    public static final String STATUS = "/trireme/v1/status";
 
-    private static final String STATUS = "/trireme/v1/status";
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(90);
@@ -99,7 +100,7 @@ public final class ClusterApi implements AutoCloseable {
                 }
             }
             asked = "the kubeconfig's address " + endpoints.balancer();
-            return problemOfMembers(read(balancer, "/trireme/v1/members").path("members"));
+            return problemOfMembers(read(balancer, MEMBERS).path("members"));
         } catch (ApiUnreachableException e) {
             return Optional.of(asked + " does not respond: " + e.getMessage());
         }

@@ -72,6 +72,11 @@ public final class CommandTarget implements Target {
     }
 
     @Override
+    public Optional<String> findImage() {
+        return file.image();
+    }
+
+    @Override
     public Optional<String> needs(Action action) {
         return file.machines().stream()
                 .filter(machine -> !machine.commands().containsKey(action))

@@ -25,7 +25,10 @@ import java.util.TreeMap;
 public final class LocalTarget implements Target {
     static final String LAYOUT = "cluster.json";
 
-    private static final Duration PROMOTION_TIMEOUT = Duration.ofMinutes(2);
+    /** Every real node of {@code up} has this image. */
+    private static final String BUSYBOX = "localhost/trireme/busybox:1";
+
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
 
     private final Launcher launcher;
     private final Path directory;
@@ -102,6 +105,25 @@ public final class LocalTarget implements Target {
         return scratch.target();
     }
 
+    /**
+     * Starts a cluster with an older release. Each server that is started again runs this build.
+     *
+     * @param old the launcher of that release
+     */
+    public static LocalTarget throwAwayOf(
+            Launcher old, Launcher launcher, int servers, Cleanup cleanup) throws IOException {
+        var scratch = ScratchCluster.create(launcher, cleanup);
+        old.run(
+                        scratch.directory(),
+                        "up",
+                        "--servers=" + servers,
+                        "--nodes=0",
+                        "--port=0",
+                        Launcher.WAIT)
+                .requireSuccess();
+        return scratch.target();
+    }
+
     @Override
     public String description() {
         int servers = servers().size();
@@ -123,6 +145,11 @@ public final class LocalTarget implements Target {
     @Override
     public Optional<String> findNode(String server) {
         return realNodes.stream().skip(servers().indexOf(server)).findFirst();
+    }
+
+    @Override
+    public Optional<String> findImage() {
+        return realNodes.isEmpty() ? Optional.empty() : Optional.of(BUSYBOX);
     }
 
     @Override
@@ -152,10 +179,21 @@ public final class LocalTarget implements Target {
                     processes.signal("CONT", server);
                 }
             }
-            // The death of a node's init ends every process in its PID namespace.
-            case KILL_MACHINE -> processes.end("KILL", server, findNode(server).orElseThrow());
-            case START_MACHINE -> up();
-            case RESTART -> {
+            case KILL_MACHINE -> {
+                // A machine without power closes no connection, so the server dies only later.
+                processes.signal("STOP", server);
+                // The death of a node's init ends every process in its PID namespace.
+                processes.end("KILL", findNode(server).orElseThrow());
+            }
+            case START_MACHINE -> {
+                if (processes.find(server).isPresent()) {
+                    processes.end("KILL", server);
+                }
+                up();
+            }
+            case FINISH_UPGRADE -> launcher.run(directory, "upgrade finish").requireSuccess();
+            case UPGRADE -> {
+                retry("upgrade check", server);
                 processes.end("TERM", server);
                 up();
             }
@@ -185,20 +223,20 @@ public final class LocalTarget implements Target {
             Files.move(data, aside.resolve("data"));
             launcher.run(directory, "up", "--join=" + server, Launcher.WAIT).requireSuccess();
             launcher.run(directory, "store member add", server).requireSuccess();
-            promote(server);
+            retry("store member promote", server);
             ScratchCluster.deleteTree(aside);
         } catch (IOException e) {
             throw new NotRunException("cannot replace " + data + ": " + e.getMessage(), e);
         }
     }
 
-    /** A promotion is rejected until the learner has caught up. */
-    private void promote(String server) {
+    /** Repeats a command that fails until a member has caught up. */
+    private void retry(String command, String server) {
         long start = System.nanoTime();
         Command.Exit exit;
         do {
-            exit = launcher.run(directory, "store member promote", server);
-        } while (exit.code() != 0 && System.nanoTime() - start < PROMOTION_TIMEOUT.toNanos());
+            exit = launcher.run(directory, command, server);
+        } while (exit.code() != 0 && System.nanoTime() - start < RETRY_TIMEOUT.toNanos());
         exit.requireSuccess();
     }
 

@@ -28,7 +28,7 @@ public final class ScratchCluster {
         return root.resolve(name);
     }
 
-    private Path directory() {
+    Path directory() {
         return root.resolve("cluster");
     }
 

@@ -24,6 +24,9 @@ public interface Target {
     /** The real node on a server's machine, which {@link Action#KILL_MACHINE} kills too. */
     Optional<String> findNode(String server);
 
+    /** An image with busybox that the real nodes can run. */
+    Optional<String> findImage();
+
     /** What the target needs in order to do this to every server; empty if it can. */
     Optional<String> needs(Action action);
 

@@ -22,12 +22,14 @@ import java.util.regex.Pattern;
 /**
  * The content of {@code --target FILE}. Its paths and commands are relative to its directory.
  *
+ * @param image with busybox, for the application of level 5
  * @param timeout for each command
  */
 public record TargetFile(
         Path file,
         Path kubeconfig,
         Optional<Path> encryptionKey,
+        Optional<String> image,
         Duration timeout,
         List<Machine> machines) {
     private static final Pattern DURATION = Pattern.compile("([1-9][0-9]{0,4})([sm])");
@@ -88,7 +90,13 @@ public record TargetFile(
                 new Mapping(
                         "",
                         value,
-                        List.of("kubeconfig", "encryption-key", "timeout", "commands", "machines"));
+                        List.of(
+                                "kubeconfig",
+                                "encryption-key",
+                                "image",
+                                "timeout",
+                                "commands",
+                                "machines"));
         Path kubeconfig = existing(file, "kubeconfig", root.require("kubeconfig"));
         JsonNode list = value.path("machines");
         if (!list.isArray() || list.isEmpty()) {
@@ -107,6 +115,7 @@ public record TargetFile(
                 file,
                 kubeconfig,
                 root.find("encryption-key").map(name -> existing(file, "encryption-key", name)),
+                root.find("image"),
                 duration(root.find("timeout").orElse("2m")),
                 machines);
     }

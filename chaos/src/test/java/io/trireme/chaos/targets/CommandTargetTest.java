@@ -35,6 +35,7 @@ final class CommandTargetTest {
                         directory.resolve("target.yaml"),
                         directory.resolve("kubeconfig"),
                         Optional.empty(),
+                        Optional.empty(),
                         Duration.ofSeconds(timeoutSeconds),
                         List.of(machine));
         var address = URI.create("https://127.0.0.1:1");

@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.chaos.levels.Scenarios;
 import io.trireme.chaos.run.ChaosRun;
 import io.trireme.chaos.run.ExitCode;
 import io.trireme.chaos.run.Progress;
@@ -80,6 +81,13 @@ public final class ChaosRunCommand implements Callable<Integer> {
     private Optional<NodeRuntime> runtime = Optional.empty();
 
     @Option(
+            names = "--upgrade-from",
+            paramLabel = "LAUNCHER",
+            description =
+                    "start the throw-away cluster with this `trireme` of an older release, and run only the scenario upgrade")
+    private Optional<Path> upgradeFrom = Optional.empty();
+
+    @Option(
             names = "--report",
             paramLabel = "DIR",
             description = "write index.html, report.json and junit.xml to this directory")
@@ -117,7 +125,10 @@ public final class ChaosRunCommand implements Callable<Integer> {
 
     private Selection selection() {
         try {
-            return Selection.of(scenarios);
+            return Selection.of(
+                    upgradeFrom.isPresent() && scenarios.isEmpty()
+                            ? List.of(Scenarios.UPGRADE)
+                            : scenarios);
         } catch (IllegalArgumentException e) {
             throw usage(e.getMessage());
         }
@@ -131,8 +142,21 @@ public final class ChaosRunCommand implements Callable<Integer> {
                 && (servers.isPresent() || runtime.isPresent())) {
             throw usage("--servers and --runtime are for a throw-away cluster only");
         }
+        upgradeFrom.ifPresent(this::validateUpgradeFrom);
         if (!List.of(1, 3, 5).contains(servers.orElse(3))) {
             throw usage("--servers must be 1, 3 or 5, not " + servers.get());
+        }
+    }
+
+    private void validateUpgradeFrom(Path old) {
+        if (directory.isPresent() || targetFile.isPresent() || runtime.isPresent()) {
+            throw usage("--upgrade-from cannot be combined with --dir, --target or --runtime");
+        }
+        if (!scenarios.stream().allMatch(Scenarios.UPGRADE::equals)) {
+            throw usage("--upgrade-from is for the scenario upgrade only");
+        }
+        if (!Files.isRegularFile(old) || !Files.isExecutable(old)) {
+            throw usage("--upgrade-from " + old + " is not an executable file");
         }
     }
 
@@ -160,6 +184,10 @@ public final class ChaosRunCommand implements Callable<Integer> {
         }
         boolean realNodes = runtime.equals(Optional.of(NodeRuntime.containerd));
         progress.line("Starting a throw-away cluster ...");
+        if (upgradeFrom.isPresent()) {
+            var old = new Launcher(upgradeFrom.get());
+            return cleanup -> LocalTarget.throwAwayOf(old, launcher, servers.orElse(3), cleanup);
+        }
         return cleanup -> LocalTarget.throwAway(launcher, servers.orElse(3), realNodes, cleanup);
     }
 
@@ -187,6 +215,8 @@ public final class ChaosRunCommand implements Callable<Integer> {
         targetFile.ifPresent(path -> words.add("--target " + ShellText.quoted(path.toString())));
         servers.ifPresent(count -> words.add("--servers " + count));
         runtime.ifPresent(name -> words.add("--runtime " + name));
+        upgradeFrom.ifPresent(
+                path -> words.add("--upgrade-from " + ShellText.quoted(path.toString())));
         words.add("--seed " + chosenSeed);
         return String.join(" ", words);
     }

@@ -1,0 +1,103 @@
+package io.trireme.chaos.levels;
+
+import io.trireme.chaos.scenario.Scenario;
+import io.trireme.chaos.scenario.ScenarioContext;
+import io.trireme.chaos.targets.Action;
+import io.trireme.chaos.targets.ClusterApi;
+import io.trireme.chaos.targets.NotRunException;
+import io.trireme.chaos.targets.Role;
+import io.trireme.chaos.targets.Target;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Level 6: the documented upgrade, one server at a time. The report says if the version changed.
+ */
+final class RollingUpgrade implements Scenario {
+    /** The first release does not report versions. */
+    private static final int FIRST_VERSION = 1;
+
+    @Override
+    public String name() {
+        return Scenarios.UPGRADE;
+    }
+
+    @Override
+    public int level() {
+        return 6;
+    }
+
+    @Override
+    public String description() {
+        return "Checks, stops and starts each server as an upgrade does, then finishes the upgrade.";
+    }
+
+    @Override
+    public List<Action> actions() {
+        return List.of(Action.UPGRADE, Action.FINISH_UPGRADE, Action.START);
+    }
+
+    @Override
+    public Optional<String> needs(Target target) {
+        return Scenario.threeServers(target);
+    }
+
+    @Override
+    public void run(ScenarioContext context) throws IOException, InterruptedException {
+        Target target = context.target();
+        int before = clusterVersion(context, target.servers().getFirst());
+        int supported = Integer.MAX_VALUE;
+        for (String server : target.servers()) {
+            long pid = status(context, server).required("pid").asLong();
+            context.maintain("restart for an upgrade", server, () -> upgrade(context, server));
+            JsonNode status = status(context, server);
+            if (status.required("pid").asLong() == pid) {
+                throw new NotRunException(
+                        "the upgrade had no visible effect: " + server + " was not restarted");
+            }
+            supported = Math.min(supported, status.path("version").asInt(FIRST_VERSION));
+        }
+        int after = supported;
+        String leader = context.leader(Role.STORE);
+        context.maintain(
+                "finish the upgrade", leader, () -> target.perform(Action.FINISH_UPGRADE, leader));
+        for (String server : target.servers()) {
+            context.await(
+                    "cluster version " + after,
+                    () ->
+                            Optional.of(clusterVersion(context, server))
+                                    .filter(version -> version != after)
+                                    .map(version -> server + " has " + version));
+        }
+        context.note(
+                after == before
+                        ? "the cluster version stayed at "
+                                + after
+                                + ": this tested the procedure, not a change of version"
+                        : "the cluster version rose from " + before + " to " + after);
+    }
+
+    /** A command that fails may leave the server stopped. */
+    private static void upgrade(ScenarioContext context, String server) {
+        try {
+            context.target().perform(Action.UPGRADE, server);
+        } catch (NotRunException e) {
+            context.onExit("start " + server, () -> context.target().perform(Action.START, server));
+            throw e;
+        }
+    }
+
+    private static int clusterVersion(ScenarioContext context, String server)
+            throws InterruptedException {
+        return status(context, server).path("clusterVersion").asInt(FIRST_VERSION);
+    }
+
+    private static JsonNode status(ScenarioContext context, String server)
+            throws InterruptedException {
+        return ClusterApi.read(context.cluster().of(server), ClusterApi.STATUS);
+    }
+}
