@@ -37,6 +37,15 @@ final class ChaosCommandTest {
     }
 
     @Test
+    void upgradeFromNeedsALauncherAndAThrowAwayCluster() {
+        String option = "--upgrade-from=" + directory;
+
+        trireme.assertSaid(2, "is not an executable file", "chaos", "run", option);
+        trireme.assertSaid(2, "cannot be combined", "chaos", "run", option, "--dir=a");
+        trireme.assertSaid(2, "scenario upgrade only", "chaos", "run", option, "restart");
+    }
+
+    @Test
     void missingClusterIsNotAFailedTest() {
         trireme.assertSaid(3, "there is no cluster in", "chaos", "run", "--dir=" + directory);
     }

@@ -63,8 +63,8 @@ final class ReportTest {
     void chartHasALogarithmicScaleAGapForTheOutageAndTheFaults() throws Exception {
         Report.write(run(scenario(0, PASSED)), directory);
 
-        // 1 ms is at 190 and 1 s at 26, so 10 ms and 100 ms are at the thirds between them.
-        assertEquals("M105.0 135.3h0M415.0 80.7h0", html("//path[@class='median writes']/@d"));
+        // The lowest median, 10 ms, is at 190 and 1 s at 26, so 100 ms is halfway between.
+        assertEquals("M105.0 190.0h0M415.0 108.0h0", html("//path[@class='median writes']/@d"));
         assertEquals("20.00%", html("//g[@class='fault kill']/rect/@x"));
         assertEquals("30.00%", html("//g[@class='fault kill']/rect/@width"));
         assertEquals("30.00%", html("//rect[@class='errors unknown']/@x"));
