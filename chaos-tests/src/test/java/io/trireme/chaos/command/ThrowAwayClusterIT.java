@@ -1,0 +1,93 @@
+package io.trireme.chaos.command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** {@code trireme chaos run} without a target. */
+final class ThrowAwayClusterIT {
+    @TempDir private Path directory;
+    @TempDir private Path temporary;
+
+    private ChaosProcess run(String javaOptions, String... arguments) throws IOException {
+        return ChaosProcess.start(
+                directory, "-Djava.io.tmpdir=" + temporary + " " + javaOptions, arguments);
+    }
+
+    private void assertNothingIsLeft() throws IOException {
+        try (var files = Files.newDirectoryStream(temporary, "trireme-chaos-*")) {
+            files.forEach(file -> fail(file + " is left"));
+        }
+        assertEquals(
+                List.of(),
+                ProcessHandle.allProcesses()
+                        .flatMap(process -> process.info().commandLine().stream())
+                        .filter(line -> line.contains(temporary.toString()))
+                        .toList());
+    }
+
+    @Test
+    @Tag("chaos")
+    void singleServerReachesLevel1() throws Exception {
+        run("", "--servers=1")
+                .assertEnds(
+                        0,
+                        "This cluster reaches level 1.",
+                        "Level 2 was not run: it needs three servers");
+
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void plantedLostWriteFailsTheRun() throws Exception {
+        JsonNode report =
+                run(LostWriteAgent.install(directory), "restart", "--servers=1")
+                        .assertEnds(
+                                1,
+                                "restart-counter-1: the acknowledged write of 3 was lost",
+                                "This run proves no level.");
+
+        assertEquals(1, report.requiredAt("/scenarios/0/operations/lost").asInt());
+        assertTrue(Files.exists(directory.resolve("report/logs/server-1.log")));
+        assertNothingIsLeft();
+    }
+
+    @Test
+    @Tag("chaos")
+    void defaultRunReachesLevel4() throws Exception {
+        JsonNode report = run("").assertEnds(0, "This cluster reaches level 4.");
+
+        assertEquals("passed", report.required("verdict").asString());
+        assertNothingIsLeft();
+    }
+
+    @Test
+    @Tag("chaos")
+    void namedScenarioThatDoesNotApplyIsNotASuccess() throws Exception {
+        run("", "restart", "store-kill", "--servers=1")
+                .assertEnds(3, "restart passed", "store-kill not run: it needs three servers");
+    }
+
+    @Test
+    @Tag("chaos")
+    void sigtermDeletesTheCluster() throws Exception {
+        var run = run("", "--servers=1");
+        run.awaitLine("kill every server: server-1");
+
+        run.signal("TERM");
+
+        run.assertEnds(143, "interrupted");
+        assertNothingIsLeft();
+    }
+}
