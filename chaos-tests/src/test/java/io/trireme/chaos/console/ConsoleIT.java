@@ -1,0 +1,201 @@
+package io.trireme.chaos.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.chaos.cluster.ClusterState;
+import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.cluster.RunningCommand;
+import io.trireme.chaos.cluster.SharedCluster;
+import io.trireme.chaos.cluster.TriremeScript;
+import io.trireme.chaos.console.Browser.Window;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** The console in Chromium, opened on servers and through {@code trireme console}. */
+@ExtendWith(SharedCluster.class)
+final class ConsoleIT {
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Path SCREENSHOTS = Path.of("target/console");
+    private static final String RAFT_LEADER = "#servers tr:has(.leader) .server";
+    private static final String MARKUP = "<img src=x onerror=alert(1)><b id=injected>\"'&amp;";
+
+    /** A user who may read the status, but not the nodes. */
+    private static final String VIEWER =
+            """
+            {"apiVersion": "v1", "kind": "List", "items": [
+              {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "console"}},
+              {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "metadata": {"name": "console"},
+               "rules": [{"verbs": ["get"], "nonResourceURLs": ["/trireme/v1/cluster", "/trireme/v1/events"]}]},
+              {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRoleBinding", "metadata": {"name": "console"},
+               "roleRef": {"kind": "ClusterRole", "name": "console"},
+               "subjects": [{"kind": "ServiceAccount", "namespace": "default", "name": "console"}]}]}
+            """;
+
+    /** Appends markup to every text that the page receives, but not to what it sends back. */
+    private static final String INJECT =
+            """
+            const [markup, parse] = [arguments[0], JSON.parse];
+            const kept = ['resourceVersion', 'time', 'since', 'type', '0'];
+            JSON.parse = (text) => parse(text, function (key, value) {
+              const column = key === 'name' && 'format' in this;
+              return typeof value !== 'string' || column || kept.includes(key) ? value : value + markup;
+            });
+            """;
+
+    private final RunningCluster cluster;
+    @TempDir private Path directory;
+
+    ConsoleIT(RunningCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    @Test
+    void thePageFollowsTheLossOfTheLeaderAndOfTheQuorum() throws Exception {
+        String leader = cluster.awaitStatus(ClusterState::whole, LIMIT).raftLeader().orElseThrow();
+        var others = cluster.servers().stream().filter(one -> !one.equals(leader)).toList();
+        try (var command = startConsole(leader);
+                var browser = Browser.open(directory)) {
+            String token = viewerToken();
+            var direct = browser.open(pageOf(others.getFirst()));
+            direct.type("#token", "wrong" + Browser.ENTER);
+            direct.awaitText("[role=alert]", "wrong or has expired");
+            direct.type("#token", token + Browser.ENTER);
+            var orphan = browser.open(pageOf(leader));
+            orphan.type("#token", token + Browser.ENTER);
+            var proxied = browser.open(URI.create(printed(command, "Console:")));
+            for (var window : List.of(direct, orphan, proxied)) {
+                window.awaitText(RAFT_LEADER, leader);
+                window.awaitText("#maintenance", "Yes, any one");
+                window.run("window.neverReloaded = true");
+            }
+            direct.awaitText("#nodes", "You need the right to list and watch nodes");
+            proxied.awaitText("#nodes", "Ready");
+            allowNodes();
+
+            try {
+                cluster.kill(leader);
+                assertSuccessorIsShown(leader, direct, proxied);
+                assertLastStateIsMarked(orphan, others);
+
+                cluster.kill(others.getLast());
+                for (var window : List.of(direct, proxied)) {
+                    window.awaitText("#health", "No quorum");
+                    window.awaitText("#leaders header", "As of");
+                }
+                proxied.screenshot(SCREENSHOTS.resolve("no-quorum.png"));
+            } finally {
+                cluster.restart();
+            }
+
+            for (var window : List.of(direct, orphan, proxied)) {
+                window.awaitText("#maintenance", "Yes, any one");
+                assertTrue(window.run("return window.neverReloaded === true").asBoolean());
+            }
+            String urls = "return [location.href, ...performance.getEntries().map(e => e.name)]";
+            assertFalse(direct.run(urls).toString().contains(token));
+            assertMarkupStaysText(direct);
+            assertEquals(List.of(), browser.errors());
+        }
+    }
+
+    private static void assertSuccessorIsShown(String killed, Window direct, Window proxied)
+            throws IOException, InterruptedException {
+        for (var window : List.of(direct, proxied)) {
+            window.awaitText("#health", "Degraded " + killed + " is unreachable");
+            window.awaitText(RAFT_LEADER, "server-");
+            assertNotEquals(killed, window.text(RAFT_LEADER));
+            window.awaitText("#maintenance", "No Bring back " + killed + " first");
+            window.awaitText("#timeline .events", "Election");
+        }
+        proxied.screenshot(SCREENSHOTS.resolve("leader-lost.png"));
+    }
+
+    private void assertLastStateIsMarked(Window orphan, List<String> others)
+            throws IOException, InterruptedException {
+        orphan.awaitText("#health", "Connection lost");
+        orphan.awaitText("#maintenance", "Unknown");
+        orphan.awaitText("#servers header", "As of");
+        var links = orphan.run("return [...document.links].map(link => link.href).join(' ')");
+        assertEquals(pageOf(others.getFirst()) + " " + pageOf(others.getLast()), links.asString());
+        orphan.screenshot(SCREENSHOTS.resolve("connection-lost.png"));
+    }
+
+    private static void assertMarkupStaysText(Window window)
+            throws IOException, InterruptedException {
+        window.run(INJECT, MARKUP);
+        // Restarts the watches of events and nodes.
+        window.run("document.dispatchEvent(new Event('visibilitychange'))");
+        for (String panel : List.of("#servers", "#leaders", "#level", ".events", "#nodes")) {
+            window.awaitText(panel, MARKUP);
+        }
+        // Nodes that other tests have created have no version.
+        window.type("#node-filter", "v1.");
+        window.type("#nodes tbody button", Browser.ENTER);
+        window.awaitText("#nodes .details", "kubernetes.io/os=linux" + MARKUP);
+        assertEquals(
+                0,
+                window.run("return document.querySelectorAll('main img, #injected').length")
+                        .asInt());
+    }
+
+    private URI pageOf(String server) throws IOException {
+        return cluster.apiAddress(server).resolve("/trireme/console/");
+    }
+
+    private String viewerToken() throws IOException, InterruptedException {
+        var kubectl = cluster.kubectl().inNamespace("default");
+        kubectl.runWithInput(VIEWER, "apply", "-f", "-").requireSuccess();
+        String path = "/api/v1/namespaces/default/serviceaccounts/console/token";
+        return kubectl.runWithInput("{\"spec\": {}}", "create", "--raw", path, "-f", "-")
+                .requireSuccess()
+                .out()
+                .replaceFirst("(?s).*\"token\": *\"([^\"]+)\".*", "$1");
+    }
+
+    private void allowNodes() throws IOException, InterruptedException {
+        String patch =
+                """
+                [{"op": "add", "path": "/rules/-", "value": {"verbs": ["list", "watch"], "apiGroups": [""], "resources": ["nodes"]}}]
+                """;
+        cluster.kubectl()
+                .run("patch", "clusterrole", "console", "--type=json", "-p", patch)
+                .requireSuccess();
+    }
+
+    /** Starts {@code trireme console} with a kubeconfig that names only one server. */
+    private RunningCommand startConsole(String server) throws IOException {
+        Path kubeconfig = directory.resolve("kubeconfig");
+        Files.writeString(
+                kubeconfig,
+                Files.readString(cluster.kubeconfig())
+                        .replace(
+                                cluster.balancer().toString(),
+                                cluster.apiAddress(server).toString()));
+        return RunningCommand.start(
+                List.of(TriremeScript.require().script().toString(), "console", "--no-browser"),
+                Map.of("KUBECONFIG", kubeconfig.toString()),
+                "");
+    }
+
+    private static String printed(RunningCommand command, String label)
+            throws InterruptedException {
+        var line = command.awaitLine(one -> one.startsWith(label), LIMIT);
+        if (line.isEmpty()) {
+            throw new AssertionError(command.await(Duration.ofSeconds(1)).describe());
+        }
+        return line.get().substring(label.length()).strip();
+    }
+}
