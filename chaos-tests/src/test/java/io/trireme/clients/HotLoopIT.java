@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /**
  * Bad input that stays keeps no controller busy: with all of it in the cluster nobody changes
  * anything for two minutes, and the servers' metrics tell how often controllers called the API.
- * Prints the table of docs/benchmarks.md. {@code -Dflows=bad-quota} is for a closer look at one.
+ * Prints the counts as a table. {@code -Dflows=bad-quota} runs one flow.
  */
 @ClientTest
 @Tag("chaos")

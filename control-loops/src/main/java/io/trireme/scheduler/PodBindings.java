@@ -164,7 +164,7 @@ final class PodBindings {
         if (!calls.tryAcquire(concurrency, limit.toNanos(), TimeUnit.NANOSECONDS)) {
             log.atInfo()
                     .addKeyValue("bindings", backlog.get())
-                    .log("term ends with bindings in flight");
+                    .log("lost leadership with bindings in flight");
         }
     }
 }

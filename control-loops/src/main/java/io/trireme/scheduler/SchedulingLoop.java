@@ -85,7 +85,7 @@ final class SchedulingLoop implements Environment {
         while (!informers.awaitSynced(SYNC_LOG_PERIOD)) {
             log.atDebug()
                     .addKeyValue("unsynced", informers.unsynced())
-                    .log("scheduler waits for its caches");
+                    .log("waiting for the scheduler's caches to sync");
         }
         while (!inbox.hasReplayed()) {
             Thread.sleep(REPLAY_POLL);
@@ -158,7 +158,7 @@ final class SchedulingLoop implements Environment {
         if (!synced) {
             log.atInfo()
                     .addKeyValue("unsynced", informers.unsynced())
-                    .log("scheduler waits for its caches");
+                    .log("waiting for the scheduler's caches to sync");
         }
     }
 

@@ -131,7 +131,7 @@ final class SchedulingTerm implements AutoCloseable {
                 if (!thread.join(Duration.ofNanos(deadline - System.nanoTime()))) {
                     log.atWarn()
                             .addKeyValue("thread", thread.getName())
-                            .log("thread of an ended term is still running");
+                            .log("thread of a previous leader term is still running");
                     break;
                 }
             }

@@ -313,7 +313,7 @@ public final class ControlPlane implements AutoCloseable {
         log.atInfo()
                 .addKeyValue("address", address.orElse("none"))
                 .addKeyValue("advertise", advertise)
-                .log("endpoint of the Service kubernetes");
+                .log("address of this server in the kubernetes Service");
         var failover = config.controllers().failover();
         return RegistryConfig.defaults()
                 .withServiceCidr(config.serviceCidr())

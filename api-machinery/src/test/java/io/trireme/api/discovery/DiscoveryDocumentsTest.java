@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 
 /**
  * Compares with what a real server answered, cut down to what is served here. The recordings lie
- * beside the project (../shared); where they are absent those tests are passed over.
+ * outside the repository (see docs/testing.md); without them those tests are skipped.
  */
 class DiscoveryDocumentsTest {
     private static final JsonMapper JSON = JsonMapper.shared();

@@ -139,7 +139,7 @@ final class ComponentStatuses {
             var lease = live.read(LEASES, NAMESPACE, component.lease());
             return component.lease().isEmpty() ? Optional.empty() : fault(component.lease(), lease);
         } catch (StoreException e) {
-            return Optional.of("the store does not answer: " + e.getMessage());
+            return Optional.of("the store is not responding: " + e.getMessage());
         }
     }
 

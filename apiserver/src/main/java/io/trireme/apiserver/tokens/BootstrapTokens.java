@@ -68,7 +68,7 @@ public final class BootstrapTokens {
             log.atDebug()
                     .addKeyValue("id", id)
                     .addKeyValue("reason", refusal.get())
-                    .log("bootstrap token refused");
+                    .log("bootstrap token rejected");
             return Optional.empty();
         }
         return Optional.of(

@@ -66,7 +66,9 @@ final class Upload implements AutoCloseable {
                 write(piece, count);
             } catch (IOException e) {
                 // The other server takes no more of it; its reply says why, if there is one.
-                LOG.atDebug().addKeyValue("reason", e.getMessage()).log("upload was not taken");
+                LOG.atDebug()
+                        .addKeyValue("reason", e.getMessage())
+                        .log("backend stopped reading the request body");
                 return;
             }
         }

@@ -29,7 +29,7 @@ final class BootstrapPolicyTest {
         return (ObjectNode) JsonMapper.shared().readTree(text);
     }
 
-    /** Reads ../shared and is passed over where that folder is absent. */
+    /** Needs the recordings, and is skipped without them. */
     @Test
     void rolesAndBindingsAreThoseOfARecordedServer() throws IOException {
         var folder = Recordings.require("bootstrap");

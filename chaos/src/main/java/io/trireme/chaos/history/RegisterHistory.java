@@ -125,7 +125,7 @@ public record RegisterHistory(
                         name
                                 + ": watch of "
                                 + client
-                                + " told "
+                                + " delivered "
                                 + values.get(i)
                                 + " after "
                                 + values.get(i - 1));
@@ -134,10 +134,15 @@ public record RegisterHistory(
         var told = new HashSet<>(values);
         for (Write write : writes) {
             if (write.outcome() == Outcome.ACKNOWLEDGED && !told.contains(write.value())) {
-                found.add(name + ": watch of " + client + " never told " + write.value());
+                found.add(name + ": watch of " + client + " never delivered " + write.value());
             }
             if (write.outcome() == Outcome.REFUSED && told.contains(write.value())) {
-                found.add(name + ": watch of " + client + " told refused " + write.value());
+                found.add(
+                        name
+                                + ": watch of "
+                                + client
+                                + " delivered the rejected write "
+                                + write.value());
             }
         }
     }

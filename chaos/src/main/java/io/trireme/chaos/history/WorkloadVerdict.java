@@ -57,7 +57,7 @@ public record WorkloadVerdict(
         return histories.stream()
                 .map(
                         history ->
-                                "%s: %d writes acknowledged, %d unknown, %d refused; %d reads"
+                                "%s: %d writes acknowledged, %d unknown, %d rejected; %d reads"
                                         .formatted(
                                                 history.name(),
                                                 history.count(Outcome.ACKNOWLEDGED),
@@ -79,7 +79,7 @@ public record WorkloadVerdict(
             long acknowledged = history.count(Outcome.ACKNOWLEDGED);
             if (acknowledged < acknowledgedMin) {
                 wrong.add(
-                        "%s: only %d writes were acknowledged, %d are needed to judge"
+                        "%s: only %d writes were acknowledged, the check needs %d"
                                 .formatted(history.name(), acknowledged, acknowledgedMin));
             }
         }

@@ -91,7 +91,7 @@ final class KeySearch {
             long since = history.stream().mapToLong(Call::startNanos).min().orElse(0);
             var text = new StringBuilder();
             text.append(
-                    "%s is not linearizable: %d of %d answers fit, the last of them\n"
+                    "%s is not linearizable: %d of %d responses fit, the last of them\n"
                             .formatted(key, fitted, calls));
             trail.forEach(call -> text.append("    ").append(call.describe(since)).append('\n'));
             text.append("  then it held %s, and none of these fits next:\n".formatted(held));

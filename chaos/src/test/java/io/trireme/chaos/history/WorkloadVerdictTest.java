@@ -58,7 +58,7 @@ final class WorkloadVerdictTest {
     @Test
     void summaryCountsEachOutcome() {
         assertEquals(
-                List.of("counter: 2 writes acknowledged, 1 unknown, 0 refused; 0 reads"),
+                List.of("counter: 2 writes acknowledged, 1 unknown, 0 rejected; 0 reads"),
                 verdict(Map.of()).summary());
     }
 }

@@ -100,7 +100,7 @@ public final class ObjectCodec {
             object.setMetadata(metadata);
             return object;
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("each model can be made empty: " + type, e);
+            throw new IllegalStateException("cannot instantiate the model class " + type, e);
         }
     }
 

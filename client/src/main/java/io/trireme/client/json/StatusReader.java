@@ -28,7 +28,7 @@ public final class StatusReader {
             // Not JSON: a proxy's own page. Its text is the best message there is.
         }
         String text = new String(body, 0, Math.min(body.length, TEXT_LENGTH_MAX), UTF_8).strip();
-        String message = "the server answered " + code + (text.isEmpty() ? "" : ": " + text);
+        String message = "the server responded with " + code + (text.isEmpty() ? "" : ": " + text);
         int retryAfter = seconds(headers.getOrDefault("retry-after", ""));
         return new ApiStatus(
                 code,

@@ -125,7 +125,7 @@ public final class LegacyTokenLoop {
                 log.atWarn()
                         .addKeyValue("secret", ObjectKey.of(secret))
                         .addKeyValue("reason", e.getMessage())
-                        .log("unused service account token stays");
+                        .log("cannot clean up an unused service account token");
             }
         }
     }

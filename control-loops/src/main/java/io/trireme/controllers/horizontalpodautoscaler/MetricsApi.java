@@ -47,7 +47,7 @@ final class MetricsApi {
             return ask(namespace, selector, metric);
         } catch (DateTimeParseException | QuantityFormatException | MalformedObjectException e) {
             return new Reading.Failed(
-                    "unable to read what a metrics API answered: " + e.getMessage());
+                    "unable to parse the response of a metrics API: " + e.getMessage());
         }
     }
 

@@ -154,7 +154,7 @@ class MetricsApiTest {
                     """
                     {"items":[{"value":"2"},{"value":"500m"}]} | Total[milliValue=2500]
                     {"items":[]}                               | Failed[reason=no metrics returned from external metrics API]
-                    {"items":[{"value":"many"}]}               | Failed[reason=unable to read what a metrics API answered: quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$']
+                    {"items":[{"value":"many"}]}               | Failed[reason=unable to parse the response of a metrics API: quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$']
                     """)
     void valuesFromOutsideAreAddedUp(String body, String reading) throws InterruptedException {
         var bodies = Map.of("/apis/external.metrics.k8s.io/v1beta1/namespaces/shop/queue", body);

@@ -61,7 +61,7 @@ final class ServerKeys {
         } catch (StoreException e) {
             log.atDebug()
                     .setCause(e)
-                    .log("the member stopped at its start and reports that itself");
+                    .log("cannot load the keyring; the store stopped during startup");
         }
     }
 

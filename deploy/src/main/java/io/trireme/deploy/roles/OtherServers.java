@@ -98,7 +98,7 @@ final class OtherServers implements Rivals {
         } catch (IOException e) {
             // An interrupt closes the socket of a virtual thread.
             if (Thread.interrupted()) {
-                throw new InterruptedException("no longer followed: " + server);
+                throw new InterruptedException("interrupted while monitoring " + server);
             }
             if (connected) {
                 return Contact.ENDED;

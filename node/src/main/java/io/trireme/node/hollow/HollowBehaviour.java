@@ -79,7 +79,7 @@ record HollowBehaviour(
         log.atWarn()
                 .addKeyValue("annotation", PREFIX + name)
                 .addKeyValue("value", text)
-                .log("annotation is no number of 0 or more, ignored");
+                .log("annotation is not a number of 0 or more, ignored");
         return Optional.empty();
     }
 }

@@ -115,7 +115,9 @@ public final class HollowNode implements AutoCloseable {
             return;
         }
         while (!informers.awaitSynced(SYNC_LIMIT)) {
-            log.atInfo().addKeyValue("node", config.name()).log("node waits for its pods");
+            log.atInfo()
+                    .addKeyValue("node", config.name())
+                    .log("waiting for the node's pod cache to sync");
         }
         pods.list().forEach(pod -> addresses.keep(ObjectKey.of(pod), reportedAddress(pod)));
         addressesKept = true;

@@ -85,7 +85,7 @@ final class NodeHeartbeat implements AutoCloseable {
             }
             lease.renew(nodeUid);
             if (!lastFailure.isEmpty()) {
-                log.atInfo().addKeyValue("node", config.name()).log("heartbeat works again");
+                log.atInfo().addKeyValue("node", config.name()).log("heartbeat recovered");
             }
             lastFailure = "";
             return true;

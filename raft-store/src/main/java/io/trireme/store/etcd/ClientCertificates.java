@@ -47,7 +47,7 @@ final class ClientCertificates extends ServerTransportFilter {
                     ? caller(certificate.getSubjectX500Principal())
                     : new Caller.Nobody();
         } catch (SSLPeerUnverifiedException e) {
-            LOG.atDebug().setCause(e).log("a connection without a certificate");
+            LOG.atDebug().setCause(e).log("client presented no certificate");
             return new Caller.Nobody();
         }
     }

@@ -97,7 +97,10 @@ final class Leadership {
             var _ = find(preVote.ask(member));
             return true;
         } catch (IOException e) {
-            LOG.atDebug().addKeyValue("peer", member).setCause(e).log("no successor");
+            LOG.atDebug()
+                    .addKeyValue("peer", member)
+                    .setCause(e)
+                    .log("skipping an unreachable member as successor");
             return false;
         }
     }

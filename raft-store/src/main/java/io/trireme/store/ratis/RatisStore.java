@@ -347,7 +347,9 @@ public final class RatisStore implements Store {
             confirmed = true;
         } catch (StoreException.Unavailable e) {
             // Without a quorum a backup is wanted most; a member that stopped refuses it below.
-            LOG.atWarn().setCause(e).log("no quorum confirms a backup");
+            LOG.atWarn()
+                    .setCause(e)
+                    .log("taking a backup without a quorum; it may lack the latest writes");
             confirmed = false;
         }
         return backups.make(confirmed);

@@ -95,7 +95,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     private void tooSlow(ChannelHandlerContext ctx) {
         LOG.atDebug()
                 .addKeyValue("peer", connection.peer().address())
-                .log("request did not come whole in time");
+                .log("timed out reading the request");
         refuse(ctx, HttpResponseStatus.REQUEST_TIMEOUT);
     }
 

@@ -236,7 +236,7 @@ public final class HttpServer implements AutoCloseable {
             LOG.atWarn()
                     .addKeyValue("connectionsMax", config.limits().connectionsMax())
                     .addKeyValue("refused", refusedConnections.getCount())
-                    .log("connections are refused: there are as many as may be");
+                    .log("connection limit reached; rejecting new connections");
         }
     }
 

@@ -183,7 +183,9 @@ public final class RuntimeMonitor implements AutoCloseable {
                             }
                         });
             } catch (CriException e) {
-                log.atDebug().addKeyValue("reason", e.getMessage()).log("no container events");
+                log.atDebug()
+                        .addKeyValue("reason", e.getMessage())
+                        .log("cannot watch container events");
                 if (e.kind() == CriException.Kind.UNIMPLEMENTED) {
                     pause = Duration.ofMinutes(5);
                 }

@@ -166,7 +166,9 @@ final class RuntimeConnection implements AutoCloseable {
         try {
             socket.getOutputStream().write(bytes, 0, length);
         } catch (IOException e) {
-            LOG.atTrace().addKeyValue("error", e.getMessage()).log("runtime takes no more input");
+            LOG.atTrace()
+                    .addKeyValue("error", e.getMessage())
+                    .log("cannot write to the runtime's stream");
         }
     }
 

@@ -133,7 +133,7 @@ public final class NodeStatusReporter implements AutoCloseable {
                 lastError = "";
             } catch (RuntimeException e) {
                 if (e instanceof ApiClientException rejected && rejected.isConflict()) {
-                    log.atDebug().addKeyValue("object", object).log("node update lost a race");
+                    log.atDebug().addKeyValue("object", object).log("node update conflicted");
                 } else if (!e.toString().equals(lastError)) {
                     lastError = e.toString();
                     log.atWarn()

@@ -150,7 +150,10 @@ final class StorageVolume {
                 usage = mounter.findUsage(path.orElseThrow());
             } catch (IOException | RuntimeException e) {
                 usage = Optional.empty();
-                log.atDebug().addKeyValue("volume", name).setCause(e).log("no volume statistics");
+                log.atDebug()
+                        .addKeyValue("volume", name)
+                        .setCause(e)
+                        .log("cannot read volume statistics");
             }
             wakeup.await(refreshPeriod);
         }

@@ -56,7 +56,7 @@ public final class RatisInternals {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
-            throw new IllegalStateException("Ratis refuses " + method.getName(), e.getCause());
+            throw new IllegalStateException("Ratis call failed: " + method.getName(), e.getCause());
         } catch (IllegalAccessException e) {
             throw new LinkageError("Ratis hides " + method.getName(), e);
         }

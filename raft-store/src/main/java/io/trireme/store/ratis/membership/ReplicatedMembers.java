@@ -218,7 +218,10 @@ public final class ReplicatedMembers implements Members {
                 }
                 attempts.last = e;
             } catch (LearnerLagsException e) {
-                LOG.atInfo().addKeyValue("member", change.id()).setCause(e).log("not promoted");
+                LOG.atInfo()
+                        .addKeyValue("member", change.id())
+                        .setCause(e)
+                        .log("learner not promoted; it is too far behind");
                 return Optional.of(new Refused(Refusal.NOT_IN_SYNC, e.getMessage()));
             } catch (IOException e) {
                 attempts.last = e;
