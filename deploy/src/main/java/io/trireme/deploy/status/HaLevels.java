@@ -7,7 +7,7 @@ import java.util.Optional;
  * The levels of high availability that configuration and present state provide for. Pure. A server
  * cannot see whether clients use a balancer or workloads are spread, so those are not checked.
  *
- * @param levels from 0 to 6, each judged by itself
+ * @param levels from 0 to 6; none above the first unmet one is met
  */
 record HaLevels(List<Level> levels) {
     private static final int REAL_NODES_MIN = 2;
@@ -42,6 +42,7 @@ record HaLevels(List<Level> levels) {
             List<ServerView> healthy = view.servers().stream().filter(view::isHealthy).toList();
             List<ServerReport.Details> known =
                     view.reachable().flatMap(server -> server.details().stream()).toList();
+            boolean upgradable = view.servers().stream().noneMatch(ServerView::isFirstRelease);
             return new Facts(
                     known.stream()
                             .anyMatch(one -> one.backups().scheduled() && !one.backups().failing()),
@@ -58,14 +59,15 @@ record HaLevels(List<Level> levels) {
                                                             .orElse(true))
                                     .count(),
                     nodes.realReady(),
-                    known.stream().allMatch(one -> one.setup().fastFailover()),
-                    view.servers().stream().noneMatch(ServerView::isFirstRelease),
+                    // The first release does not have it.
+                    upgradable && known.stream().allMatch(one -> one.setup().fastFailover()),
+                    upgradable,
                     known.stream().allMatch(one -> one.certificates().renewable()));
         }
     }
 
     static HaLevels of(Facts facts) {
-        return new HaLevels(
+        return ofOwnConditions(
                 List.of(
                         new Level(0, "survives a restart", Optional.empty()),
                         level(
@@ -89,6 +91,19 @@ record HaLevels(List<Level> levels) {
                                         : "two ready servers that run the controller manager and the built-in scheduler"),
                         level(5, "survives the loss of a node", nodes(facts)),
                         level(6, "survives maintenance", maintenance(facts))));
+    }
+
+    /** A level whose own conditions hold still needs the lowest level that is not met. */
+    private static HaLevels ofOwnConditions(List<Level> own) {
+        int unmet = new HaLevels(own).reached() + 1;
+        return new HaLevels(
+                own.stream()
+                        .map(
+                                one ->
+                                        one.level() > unmet && one.needs().isEmpty()
+                                                ? level(one.level(), one.name(), "level " + unmet)
+                                                : one)
+                        .toList());
     }
 
     private static Level level(int level, String name, String missing) {

@@ -3,10 +3,15 @@ package io.trireme.deploy.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.Optional;
+
 final class HaLevelsTest {
+    private static final NodeCounts NODES = new NodeCounts(3, 3, 3, 3);
+
     /** The flags: b for backups, f for fast failover, u for upgradable, r for renewable. */
     @ParameterizedTest
     @CsvSource(
@@ -51,6 +56,9 @@ final class HaLevelsTest {
                                 flags.contains("r")));
 
         assertEquals(level, levels.reached());
+        for (var one : levels.levels()) {
+            assertEquals(one.level() <= level, one.needs().isEmpty(), one::toString);
+        }
         assertEquals(needs != null, levels.next().isPresent());
         levels.next()
                 .ifPresent(
@@ -59,5 +67,26 @@ final class HaLevelsTest {
                                         next.startsWith(
                                                 "Level %d needs %s".formatted(level + 1, needs)),
                                         next));
+    }
+
+    @Test
+    void levelsAboveAnUnmetOneNeedIt() {
+        var cluster = new TestView();
+        cluster.server("s3").contact = ServerView.Contact.REFUSED;
+
+        var levels = HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES)).levels();
+
+        assertEquals(Optional.of("Level 4 needs level 2."), levels.get(4).needs());
+        assertEquals(Optional.of("Level 6 needs level 2."), levels.get(6).needs());
+    }
+
+    @Test
+    void serverOfTheFirstReleaseHasNoFastFailover() {
+        var cluster = new TestView();
+        cluster.servers.values().forEach(server -> server.fastFailover = true);
+        assertEquals(6, HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES)).reached());
+
+        cluster.server("s3").version = 1;
+        assertEquals(4, HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES)).reached());
     }
 }

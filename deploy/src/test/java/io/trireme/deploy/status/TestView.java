@@ -26,6 +26,7 @@ final class TestView {
     final LeaseTracker leases = new LeaseTracker(START);
     Optional<String> leader = Optional.of("s2");
     Optional<Duration> contactAge = Optional.of(Duration.ofMillis(80));
+    String leaseRole = "scheduler";
     long term = 7;
     Duration elapsed = Duration.ZERO;
 
@@ -33,6 +34,7 @@ final class TestView {
     static final class Server {
         Contact contact = Contact.REACHABLE;
         boolean learner;
+        boolean fastFailover;
         boolean reported = true;
         int version = 2;
         String role = "follower";
@@ -55,7 +57,7 @@ final class TestView {
                             Optional.of("https://" + name + ":6443"),
                             uptime,
                             notReady,
-                            new ServerReport.Setup(true, false),
+                            new ServerReport.Setup(true, fastFailover),
                             certificates,
                             backups,
                             writes);
@@ -97,7 +99,7 @@ final class TestView {
                 });
     }
 
-    /** The scheduler's Lease is written now, in a term that began at that second. */
+    /** The role's Lease is written now, in a term that began at that second. */
     void lease(String holder, int sinceSecond) {
         lease(holder, sinceSecond, Optional.empty());
     }
@@ -106,14 +108,14 @@ final class TestView {
         Instant now = START.plus(elapsed);
         var lease =
                 new Elected(
-                        "kube-scheduler",
+                        "kube-" + leaseRole,
                         holder,
                         START.plusSeconds(sinceSecond).toString(),
                         now.toString(),
                         Duration.ofSeconds(8),
                         4,
                         cause);
-        var _ = leases.observe("scheduler", lease, now, elapsed.toNanos());
+        var _ = leases.observe(leaseRole, lease, now, elapsed.toNanos());
     }
 
     void pass(long millis) {
