@@ -117,9 +117,22 @@ final class LeadershipEvents {
                         lease.holder(),
                         view.store().term(),
                         lease.token().map(token -> Long.toString(token.value())));
-        return Optional.of(
-                takeoverCause(holder, lease.role(), handover)
-                        .toEvent(view, won, "takeover", subject));
+        EventCause cause =
+                handover.from().equals(lease.holder())
+                        ? returnCause(holder, lease.component(), handover)
+                        : takeoverCause(holder, lease.component(), handover);
+        return Optional.of(cause.toEvent(view, won, "takeover", subject));
+    }
+
+    /** The cause of a new term whose leader also had the previous one. */
+    private static EventCause returnCause(String holder, String role, Handover handover) {
+        String again = "%s became the leader of the %s again after ".formatted(holder, role);
+        return switch (handover.kind()) {
+            case RELEASED -> new EventCause("lease-released", again + "it released the Lease.");
+            case EXPIRED -> new EventCause("lease-expired", again + "its Lease expired.");
+            case EXITED -> new EventCause("process-died", again + "its restart.");
+            case ABSENT, SILENT, HELD -> new EventCause("term-lost", again + "it lost its term.");
+        };
     }
 
     private static EventCause takeoverCause(String holder, String role, Handover handover) {

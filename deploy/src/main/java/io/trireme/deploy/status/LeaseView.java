@@ -41,6 +41,11 @@ record LeaseView(
         HELD
     }
 
+    /** The role as a sentence names it. */
+    String component() {
+        return role.replace('-', ' ');
+    }
+
     Optional<String> holder() {
         return Optional.of(lease.holder()).filter(name -> !name.isEmpty());
     }

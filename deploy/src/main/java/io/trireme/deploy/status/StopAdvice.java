@@ -34,7 +34,7 @@ record StopAdvice(boolean safe, String reason) {
         view.leader().filter(server::equals).ifPresent(_ -> roles.add("store"));
         view.leases().stream()
                 .filter(lease -> lease.lease().holder().equals(server.name()))
-                .forEach(lease -> roles.add(lease.role()));
+                .forEach(lease -> roles.add(lease.component()));
         return new StopAdvice(
                 true,
                 roles.isEmpty()

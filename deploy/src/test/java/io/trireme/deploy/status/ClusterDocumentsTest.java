@@ -248,12 +248,13 @@ final class ClusterDocumentsTest {
 
     @Test
     void stopAdviceNamesWhatWouldMove() {
+        cluster.leaseRole = "controller-manager";
         cluster.lease("s2", -30);
 
         assertEquals(
                 List.of(
                         "true It leads nothing, and the others form a quorum.",
-                        "true Leadership of the store and the scheduler would move to another server."),
+                        "true Leadership of the store and the controller manager would move to another server."),
                 servers("safeToStop", "stopReason").subList(0, 2));
     }
 

@@ -88,6 +88,32 @@ final class EventDetectorTest {
         assertEquals(List.of(), events());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "false, , 6000, term-lost, it lost its term",
+        "false, , 8000, lease-expired, its Lease expired",
+        "false, EXITED, 0, process-died, its restart",
+        "true, , 0, lease-released, it released the Lease"
+    })
+    void serverDoesNotTakeOverFromItself(
+            boolean released, TakeoverCause cause, long wait, String code, String after) {
+        cluster.leaseRole = "controller-manager";
+        cluster.lease("s1", -20);
+        cluster.pass(wait);
+        if (released) {
+            cluster.lease("", 8);
+        }
+        cluster.lease("s1", 9, Optional.ofNullable(cause));
+
+        assertEquals(
+                List.of(
+                        "%s: s1 became the leader of the controller manager again after %s."
+                                .formatted(code, after)),
+                detector.observe(cluster.view(), ending).stream()
+                        .map(event -> event.cause() + ": " + event.message())
+                        .toList());
+    }
+
     @Test
     void outageIsRecordedOnceFromStartToEnd() {
         cluster.leader = Optional.empty();
