@@ -75,3 +75,20 @@ test("nodes that are not ready degrade the cluster", () => {
         "Degraded: 2 nodes are not ready. The cluster tolerates 1 server failure.",
     );
 });
+
+test("a voter that is far behind degrades the cluster", () => {
+    const [answer] = answers((cluster) =>
+        Object.assign(cluster.quorum, { healthy: 2, failuresTolerated: 0 }),
+    );
+    assert.equal(answer, "Degraded: 1 voter is catching up. The next server failure stops writes.");
+});
+
+test("components without a leader are named in plain words", () => {
+    const [answer] = answers((cluster) => {
+        cluster.leaders = ["store", "controller-manager"].map((role) => ({ role, leader: null }));
+    });
+    assert.match(
+        answer,
+        /^Degraded: The store has no leader\. The controller manager has no leader\./,
+    );
+});

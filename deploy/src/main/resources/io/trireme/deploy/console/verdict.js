@@ -1,6 +1,6 @@
 // Answers "is the cluster healthy?" and "can a server be taken down now?".
 
-import { count, duration, list, roleName } from "./format.js";
+import { count, duration, list } from "./format.js";
 import { isLeading } from "./model.js";
 
 /** @import {Cluster, Snapshot} from "./model.js" */
@@ -65,16 +65,21 @@ function lastHealth(snapshot) {
 }
 
 /** @param {Cluster} cluster */
-function faultsOf({ servers, leaders }) {
+function faultsOf({ servers, leaders, quorum }) {
+    const running = servers.filter((one) => one.voter && one.reachable && one.ready !== false);
+    const behind = running.length - quorum.healthy;
     return [
         ...servers
             .filter((server) => !server.reachable || server.ready === false)
             .map(
                 (server) => `${server.name} is ${server.reachable ? "not ready" : "unreachable"}.`,
             ),
+        ...(behind > 0
+            ? [`${count(behind, "voter")} ${behind === 1 ? "is" : "are"} catching up.`]
+            : []),
         ...leaders
             .filter((leader) => !isLeading(leader))
-            .map((leader) => `The ${roleName(leader.role).toLowerCase()} has no leader.`),
+            .map((leader) => `The ${leader.role.replaceAll("-", " ")} has no leader.`),
     ];
 }
 
