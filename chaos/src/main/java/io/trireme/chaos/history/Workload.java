@@ -293,7 +293,7 @@ public final class Workload implements AutoCloseable {
     }
 
     private static void fail(Throwable cause) {
-        throw new AssertionError("a client met what is no outage", cause);
+        throw new AssertionError("a client got an error that no outage explains", cause);
     }
 
     /** Of the counter with the fewest: acknowledged writes that began after a moment. */
@@ -368,7 +368,7 @@ public final class Workload implements AutoCloseable {
         } catch (ExecutionException e) {
             fail(e.getCause());
         } catch (TimeoutException e) {
-            throw new AssertionError("a client does not end", e);
+            throw new AssertionError("a client did not stop in time", e);
         }
     }
 

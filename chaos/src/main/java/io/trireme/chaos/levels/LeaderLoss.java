@@ -7,6 +7,7 @@ import io.trireme.chaos.scenario.Scenario;
 import io.trireme.chaos.scenario.ScenarioContext;
 import io.trireme.chaos.targets.Action;
 import io.trireme.chaos.targets.ClusterApi;
+import io.trireme.chaos.targets.NotRunException;
 import io.trireme.chaos.targets.Role;
 import io.trireme.chaos.targets.Target;
 
@@ -61,16 +62,25 @@ record LeaderLoss(Role role, Loss loss) implements Scenario {
         fault.awaitRecovery();
         String successor = context.leader(role);
         long after = term(context);
-        String unit = role == Role.STORE ? "Raft term" : "fencing token";
-        String summary =
-                "%s took over from %s; the %s went from %d to %d"
-                        .formatted(successor, fault.server(), unit, before, after);
         fault.heal();
-        context.check(
-                new CheckResult(
-                        "takeover",
-                        summary,
-                        after > before ? List.of() : List.of("the " + unit + " did not grow")));
+        context.check(takeover(fault.server(), successor, before, after));
+    }
+
+    /**
+     * @throws NotRunException if the victim leads again, as after a restart by its supervisor
+     */
+    CheckResult takeover(String victim, String successor, long before, long after) {
+        String unit = role == Role.STORE ? "Raft term" : "fencing token";
+        if (after > before && successor.equals(victim)) {
+            throw new NotRunException(
+                    "no takeover was seen: %s came back and leads the %s again"
+                            .formatted(victim, role.label()));
+        }
+        return new CheckResult(
+                "takeover",
+                "%s took over from %s; the %s went from %d to %d"
+                        .formatted(successor, victim, unit, before, after),
+                after > before ? List.of() : List.of("the " + unit + " did not grow"));
     }
 
     /** The Raft term of the store, or the fencing token of a Lease. */

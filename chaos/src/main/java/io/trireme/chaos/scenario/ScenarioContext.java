@@ -86,7 +86,7 @@ public final class ScenarioContext {
         String leader = awaitLeader(role);
         if (!target().servers().contains(leader)) {
             throw new NotRunException(
-                    "the " + role.key() + " is led by " + leader + ", which is not a server");
+                    "the " + role.label() + " is led by " + leader + ", which is not a server");
         }
         return leader;
     }
@@ -94,7 +94,7 @@ public final class ScenarioContext {
     private String awaitLeader(Role role) throws InterruptedException {
         var found = new ArrayList<String>();
         await(
-                "a leader of the " + role.key(),
+                "a leader of the " + role.label(),
                 () -> {
                     cluster()
                             .findState(survivor.name())
@@ -145,7 +145,7 @@ public final class ScenarioContext {
                 return cause(loss, description, List.of(leader));
             }
         }
-        throw new NotRunException("the leader of the " + role.key() + " keeps changing");
+        throw new NotRunException("the leader of the " + role.label() + " keeps changing");
     }
 
     private Fault cause(Loss loss, String description, List<String> servers)
@@ -154,7 +154,7 @@ public final class ScenarioContext {
             var roles = new ArrayList<String>();
             for (Role role : Role.values()) {
                 if (awaitLeader(role).equals(servers.getFirst())) {
-                    roles.add(role.key());
+                    roles.add(role.label());
                 }
             }
             note(

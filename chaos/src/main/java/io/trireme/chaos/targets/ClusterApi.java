@@ -118,7 +118,7 @@ public final class ClusterApi implements AutoCloseable {
         }
         for (Role role : Role.values()) {
             if (!state.leaders().containsKey(role)) {
-                return Optional.of(server + " knows no leader of the " + role.key());
+                return Optional.of(server + " knows no leader of the " + role.label());
             }
         }
         return state.leaders().equals(first.leaders())

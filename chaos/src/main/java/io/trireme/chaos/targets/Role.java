@@ -16,4 +16,9 @@ public enum Role {
     public String key() {
         return key;
     }
+
+    /** The name in a sentence. */
+    public String label() {
+        return key.replace('-', ' ');
+    }
 }
