@@ -131,7 +131,10 @@ public final class HttpTransport implements ApiTransport {
     }
 
     private String describe(ApiCall call, int serverIndex, IOException e) {
-        String reason = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+        // The JDK's client gives a refused connection and an unknown host no message.
+        String kind =
+                e instanceof ConnectException ? "cannot connect" : e.getClass().getSimpleName();
+        String reason = e.getMessage() == null ? kind : e.getMessage();
         return call.method()
                 + " "
                 + call.pathAndQuery()

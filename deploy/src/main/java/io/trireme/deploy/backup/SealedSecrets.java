@@ -46,7 +46,8 @@ public record SealedSecrets(
         if (Files.notExists(keyFile)) {
             throw new ConfigException(
                     keyFile
-                            + " is missing; create it with `trireme pki` and copy it to every server");
+                            + " is missing; run `trireme pki --dir DIR --server %s=ADDRESS` where the CAs are, and copy recovery.key to every server"
+                                    .formatted(config.name()));
         }
         var key = RecoveryKey.read(keyFile);
         var secrets =

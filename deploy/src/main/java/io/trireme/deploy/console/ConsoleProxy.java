@@ -65,7 +65,10 @@ public final class ConsoleProxy implements AutoCloseable {
             var address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
             server = HttpServer.create(address, 0);
         } catch (BindException e) {
-            throw new IOException("cannot listen on 127.0.0.1:" + port + ": " + e.getMessage(), e);
+            throw new IOException(
+                    "cannot listen on 127.0.0.1:%d: %s; leave out --port to take a free one"
+                            .formatted(port, e.getMessage()),
+                    e);
         }
         var proxy = new ConsoleProxy(server, upstreams, access);
         server.createContext("/", proxy::handle);

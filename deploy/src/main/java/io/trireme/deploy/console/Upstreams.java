@@ -97,7 +97,14 @@ public final class Upstreams {
             throw new IOException(
                     "the kubeconfig's token has characters that a header cannot carry");
         }
-        Probe best = search(GRACE);
+        Probe best;
+        try {
+            best = search(GRACE);
+        } catch (IOException e) {
+            throw new IOException(
+                    e.getMessage() + "; start the cluster, or name another server with --server",
+                    e);
+        }
         if (best.status() == 401) {
             throw new IOException(best.server() + " rejects the credentials");
         }

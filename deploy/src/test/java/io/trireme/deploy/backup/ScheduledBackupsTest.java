@@ -1,12 +1,14 @@
 package io.trireme.deploy.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.metrics.PrometheusText;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.store.Backup;
@@ -154,6 +156,20 @@ final class ScheduledBackupsTest {
 
         assertEquals(List.of("trireme-s-cd69b495-20300101T000000Z.backup"), files());
         assertMetric(backups, "secrets_sealed", 0);
+    }
+
+    @Test
+    void missingRecoveryKeyNamesTheWholeCommandThatCreatesIt() throws IOException {
+        var config = config();
+        Files.delete(RecoveryKey.file(root));
+
+        String message =
+                assertThrows(
+                                ConfigException.class,
+                                () -> SealedSecrets.write(config, root.resolve("backup")))
+                        .getMessage();
+
+        assertTrue(message.contains("`trireme pki --dir DIR --server s=ADDRESS`"), message);
     }
 
     @Test

@@ -162,7 +162,25 @@ final class ConsoleProxyIT {
                 "the kubeconfig's token has characters that a header cannot carry",
                 startFailure("sec\nret"));
         first.close();
-        assertTrue(startFailure("secret").startsWith("no server responds: "));
+        assertEquals(
+                "no server responds: %s at %s: cannot connect; start the cluster, or name another server with --server"
+                        .formatted(CLUSTER, first.address()),
+                startFailure("secret"));
+    }
+
+    @Test
+    void aPortInUseNamesTheOption() throws Exception {
+        open(false);
+        int port = proxy.url().getPort();
+
+        String message =
+                assertThrows(
+                                IOException.class,
+                                () -> ConsoleProxy.open(port, upstreams("secret"), access))
+                        .getMessage();
+
+        assertTrue(message.startsWith("cannot listen on 127.0.0.1:" + port), message);
+        assertTrue(message.endsWith("leave out --port to take a free one"), message);
     }
 
     private String startFailure(String token) {
