@@ -72,7 +72,7 @@ record HaLevels(List<Level> levels) {
                         new Level(0, "survives a restart", Optional.empty()),
                         level(
                                 1,
-                                "survives the loss of the machine",
+                                "survives data loss, by a backup",
                                 facts.backups()
                                         ? ""
                                         : "scheduled backups that succeed (backup-interval, backup-dir)"),
@@ -89,7 +89,7 @@ record HaLevels(List<Level> levels) {
                                 facts.schedulers() >= 2
                                         ? ""
                                         : "two ready servers that run the controller manager and the built-in scheduler"),
-                        level(5, "survives the loss of a node", nodes(facts)),
+                        level(5, "survives the loss of a machine", nodes(facts)),
                         level(6, "survives maintenance", maintenance(facts))));
     }
 

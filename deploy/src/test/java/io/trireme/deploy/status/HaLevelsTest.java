@@ -70,6 +70,15 @@ final class HaLevelsTest {
     }
 
     @Test
+    void onlyLevelFiveClaimsToSurviveALostMachine() {
+        var levels =
+                HaLevels.of(new HaLevels.Facts(true, 1, 0, 1, 1, 0, false, true, true)).levels();
+
+        assertEquals("survives data loss, by a backup", levels.get(1).name());
+        assertEquals("survives the loss of a machine", levels.get(5).name());
+    }
+
+    @Test
     void levelsAboveAnUnmetOneNeedIt() {
         var cluster = new TestView();
         cluster.server("s3").contact = ServerView.Contact.REFUSED;
