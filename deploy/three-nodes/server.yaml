@@ -1,5 +1,5 @@
 # Configuration of one Trireme server. Copy it to /etc/trireme/server.yaml on each of the three machines;
-# only `name`, `api-bind` and `api-advertise` differ between them. `trireme server --config FILE` reads it.
+# only `name` and `api-advertise` differ between them. `trireme server --config FILE` reads it.
 # Any key can also be passed as --key=value, which overrides the file. An unknown key is an error.
 
 # This server's name: one of the keys of `members`.
