@@ -39,12 +39,14 @@ public final class Workload implements AutoCloseable {
     private static final int COUNTERS = 3;
     private static final int BALANCED_READERS = 2;
     private static final Duration PACE = Duration.ofMillis(100);
+    private static final Duration SLOW_PACE = Duration.ofMillis(600);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(40);
 
     private final String namespace;
     private final String name;
     private final Consumer<Request> listener;
     private final CountDownLatch stopped = new CountDownLatch(1);
+    private volatile boolean slow;
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("client-", 0).factory());
     private final List<Future<Void>> clients = new ArrayList<>();
@@ -208,8 +210,18 @@ public final class Workload implements AutoCloseable {
                 });
     }
 
+    /** Makes the clients pause longer, or as usual again. */
+    public void setSlow(boolean slow) {
+        this.slow = slow;
+    }
+
+    /** A client's present pause between requests. */
+    public Duration pace() {
+        return slow ? SLOW_PACE : PACE;
+    }
+
     private boolean goesOn() throws InterruptedException {
-        return !stopped.await(PACE.toMillis(), TimeUnit.MILLISECONDS);
+        return !stopped.await(pace().toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void write(CounterClient client, String counter, String firstVersion, boolean balanced)

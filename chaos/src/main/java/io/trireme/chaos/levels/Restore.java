@@ -78,7 +78,7 @@ final class Restore implements Scenario {
                 });
         Map<String, Long> after = counters(context.api(), context);
 
-        restore(context, scratch, backup);
+        context.withLessLoad(() -> restore(context, scratch, backup));
         var copy = scratch.target();
         try (var restored = new ClusterApi(copy.endpoints())) {
             ApiClient api = restored.of(copy.servers().getFirst());

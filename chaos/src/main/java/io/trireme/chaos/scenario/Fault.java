@@ -173,7 +173,7 @@ public final class Fault {
             session.progress().accept("healing");
             endNanos = Optional.of(System.nanoTime());
             for (Cleanup.Entry repair : repairs) {
-                repair.run();
+                load.slowlyDuring(repair::run);
             }
         }
     }

@@ -5,8 +5,10 @@ import io.trireme.chaos.report.Measured;
 import io.trireme.chaos.report.Outage;
 import io.trireme.chaos.report.Sample.Status;
 import io.trireme.chaos.scenario.Measurements.Window;
+import io.trireme.chaos.targets.Cleanup;
 import io.trireme.client.ApiClient;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -29,7 +31,7 @@ record Load(Workload workload, Probes probes, Measurements measurements) impleme
                         session.namespace(),
                         name,
                         request -> measurements.add(measured(request)));
-        var probes = new Probes(measurements);
+        var probes = new Probes(measurements, workload::pace);
         var leaders = new LeaderProbes(api, session.namespace(), name + "-probe");
         probes.start(Measured.CONTROLLERS, leaders::probeControllers);
         probes.start(Measured.SCHEDULER, leaders::probeScheduler);
@@ -83,6 +85,19 @@ record Load(Workload workload, Probes probes, Measurements measurements) impleme
                             }
                         });
         return out.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", out));
+    }
+
+    /**
+     * Runs a step that starts servers, with fewer requests. On a small machine the full load would
+     * make a start take several times as long.
+     */
+    void slowlyDuring(Cleanup.Step step) throws IOException, InterruptedException {
+        workload.setSlow(true);
+        try {
+            step.run();
+        } finally {
+            workload.setSlow(false);
+        }
     }
 
     @Override

@@ -9,17 +9,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 
 /** The threads that repeat the probes, one for each measured function. */
 final class Probes implements AutoCloseable {
-    private static final Duration PACE = Duration.ofMillis(100);
-
+    private final Supplier<Duration> pace;
     private final Measurements measurements;
     private final Map<Measured, Thread> threads = new ConcurrentSkipListMap<>();
     private final Map<Measured, String> lastErrors = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    Probes(Measurements measurements) {
+    Probes(Measurements measurements, Supplier<Duration> pace) {
+        this.pace = pace;
         this.measurements = measurements;
     }
 
@@ -46,7 +47,7 @@ final class Probes implements AutoCloseable {
                     measurements.add(
                             new Measurements.Request(
                                     of, "probe", false, start, System.nanoTime(), status));
-                    Thread.sleep(PACE);
+                    Thread.sleep(pace.get());
                 }
             }
         } catch (InterruptedException _) {

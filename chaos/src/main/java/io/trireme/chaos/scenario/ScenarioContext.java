@@ -236,6 +236,11 @@ public final class ScenarioContext {
         return ScratchCluster.create(session.launcher(), session.cleanup());
     }
 
+    /** Runs a step that is not measured and needs the CPU, with less load. */
+    public void withLessLoad(Cleanup.Step step) throws IOException, InterruptedException {
+        load.slowlyDuring(step);
+    }
+
     /** Records a check. One with findings fails the scenario. */
     public void check(CheckResult result) {
         checks.add(result);
