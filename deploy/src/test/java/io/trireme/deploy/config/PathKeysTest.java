@@ -1,4 +1,4 @@
-package io.trireme.deploy.command;
+package io.trireme.deploy.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -6,21 +6,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import picocli.CommandLine;
-
-import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 
-final class MachineOptionsTest {
-    private static String stored(String key, String value) throws IOException {
-        return CommandLine.populateCommand(
-                        new MachineOptions(),
-                        "--name=n",
-                        "--address=192.0.2.7",
-                        "--set=" + key + "=" + value)
-                .spec(true)
-                .settings()
-                .get(key);
+final class PathKeysTest {
+    private static String stored(String key, String value) {
+        return PathKeys.withAbsolutePaths(Map.of(key, value)).get(key);
     }
 
     @ParameterizedTest
@@ -31,7 +22,7 @@ final class MachineOptionsTest {
                 "authentication-config",
                 "backup-dir"
             })
-    void relativePathIsStoredAsAnAbsoluteOne(String key) throws IOException {
+    void relativePathIsStoredAsAnAbsoluteOne(String key) {
         assertEquals(Path.of("etc/a b").toAbsolutePath().toString(), stored(key, "etc/a b"));
     }
 
@@ -43,7 +34,7 @@ final class MachineOptionsTest {
         "token-file, ''",
         "node-failover, fast"
     })
-    void otherValuesAreStoredAsGiven(String key, String value) throws IOException {
+    void otherValuesAreStoredAsGiven(String key, String value) {
         assertEquals(value, stored(key, value));
     }
 }
