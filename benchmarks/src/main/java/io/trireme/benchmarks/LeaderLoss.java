@@ -19,7 +19,7 @@ import java.util.Locale;
  * than the log, and after a restart the controllers' leader; both times a client asks the scheduler
  * and the controllers for something at once.
  */
-final class LeaderLoss {
+public final class LeaderLoss {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String NAMESPACE = "leader-loss";
     private static final String CONTROLLERS = "controller-manager";
@@ -37,7 +37,8 @@ final class LeaderLoss {
         this.out = out;
     }
 
-    static List<Measurement> measure(RunningCluster cluster, int rounds, PrintStream out)
+    /** Needs nodes, and may be called once for a cluster. */
+    public static List<Measurement> measure(RunningCluster cluster, int rounds, PrintStream out)
             throws IOException, InterruptedException {
         cluster.kubectl()
                 .runWithInput(Manifests.namespace(NAMESPACE), "apply", "-f", "-")

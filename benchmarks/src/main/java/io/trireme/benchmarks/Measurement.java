@@ -1,5 +1,7 @@
 package io.trireme.benchmarks;
 
+import io.trireme.benchmarks.load.Medians;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -10,13 +12,13 @@ import java.util.stream.Collectors;
  * @param goal what every value should stay below
  * @param values in the order in which they were taken
  */
-record Measurement(String name, String unit, double goal, List<Double> values) {
-    static final String HEADER =
+public record Measurement(String name, String unit, double goal, List<Double> values) {
+    public static final String HEADER =
             """
             | what | median | max | goal | met | raw values |
             |---|---|---|---|---|---|""";
 
-    Measurement {
+    public Measurement {
         values = List.copyOf(values);
         if (values.isEmpty()) {
             throw new IllegalArgumentException(name + " was not measured");
@@ -24,11 +26,7 @@ record Measurement(String name, String unit, double goal, List<Double> values) {
     }
 
     double median() {
-        var sorted = values.stream().sorted().toList();
-        int middle = sorted.size() / 2;
-        return sorted.size() % 2 == 1
-                ? sorted.get(middle)
-                : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
+        return Medians.of(values, Double::doubleValue);
     }
 
     double max() {
@@ -41,7 +39,7 @@ record Measurement(String name, String unit, double goal, List<Double> values) {
     }
 
     /** A row of the table that {@link #HEADER} begins. */
-    String row() {
+    public String row() {
         return "| "
                 + String.join(
                         " | ",

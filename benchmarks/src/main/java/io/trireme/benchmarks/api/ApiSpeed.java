@@ -48,7 +48,7 @@ public final class ApiSpeed {
     private final String server;
     private final Arguments given;
     private final PrintStream out;
-    private int pods;
+    private final NumberedObjects pods = NumberedObjects.pods("default");
 
     private ApiSpeed(RunningCluster cluster, String server, Arguments given, PrintStream out) {
         this.cluster = cluster;
@@ -102,14 +102,16 @@ public final class ApiSpeed {
 
     private void loads(Set<String> phases) throws IOException, InterruptedException {
         try (var connections = HttpConnections.open(cluster, server, CLIENTS)) {
-            makePods(connections, 1);
+            pods.growTo(connections, 1);
             var calls = new Calls(connections);
             if (phases.contains("get")) {
                 row(
                         "GET of a pod, 64 clients",
                         "15,000/s",
-                        describe(ClosedLoop.run(CLIENTS, warmUp(), length(), calls.get())));
-                draw("get", () -> ClosedLoop.warmUp(CLIENTS, length(), calls.get()));
+                        describe(
+                                ClosedLoop.run(
+                                        CLIENTS, warmUp(), length(), calls.get(pods.path(0)))));
+                draw("get", () -> ClosedLoop.warmUp(CLIENTS, length(), calls.get(pods.path(0))));
             }
             if (phases.contains("create")) {
                 PhaseResult creates = ClosedLoop.run(CLIENTS, warmUp(), length(), calls.create());
@@ -136,16 +138,16 @@ public final class ApiSpeed {
     private void list() throws IOException, InterruptedException {
         try (var connections = HttpConnections.open(cluster, server, CLIENTS);
                 var vm = ServerVm.of(cluster.process(server))) {
-            makePods(connections, given.count("pods"));
+            pods.growTo(connections, given.count("pods"));
             for (String form : FORMS) {
                 var all = new ArrayList<ListTimes>();
                 for (int i = 0; i < LISTS; i++) {
-                    all.add(ListTimes.take(connections, vm, Pods.LIST, form));
+                    all.add(ListTimes.take(connections, vm, pods.path(), form));
                 }
                 var warm = all.subList(LISTS / 3, LISTS);
                 row(
                         "LIST of %d pods, %.1f MiB, %s"
-                                .formatted(pods, warm.getFirst().bytes() / MIB, form),
+                                .formatted(pods.count(), warm.getFirst().bytes() / MIB, form),
                         form.equals(FORMS.getFirst())
                                 ? "first byte 20 ms, all 250 ms, 10 MiB of garbage"
                                 : "first byte 40 ms, all 500 ms, 20 MiB of garbage",
@@ -181,12 +183,13 @@ public final class ApiSpeed {
 
     private void watch() throws IOException, InterruptedException {
         int count = given.count("watchers");
+        String version;
         try (var writer = HttpConnections.open(cluster, server, 1)) {
-            WatchLoad.makeObjects(writer);
+            version = WatchLoad.writeObjects(writer);
         }
         try (var watchers = HttpConnections.open(cluster, server, count)) {
             var load = new WatchLoad(watchers);
-            load.open();
+            load.open(version);
             change(load, warmUp());
             var result = change(load, length());
             row(
@@ -218,11 +221,11 @@ public final class ApiSpeed {
         int count = given.count("watchers");
         try (var writers = HttpConnections.open(cluster, server, 1);
                 var vm = ServerVm.of(cluster.process(server))) {
-            WatchLoad.makeObjects(writers);
+            String version = WatchLoad.writeObjects(writers);
             long heapBefore = vm.liveHeapBytes();
             var before = ProcessMemory.of(cluster.process(server).pid());
             try (var watchers = HttpConnections.open(cluster, server, count)) {
-                new WatchLoad(watchers).open();
+                new WatchLoad(watchers).open(version);
                 var after = ProcessMemory.of(cluster.process(server).pid());
                 long heapAfter = vm.liveHeapBytes();
                 row(
@@ -241,7 +244,7 @@ public final class ApiSpeed {
         int count = given.count("cache");
         try (var connections = HttpConnections.open(cluster, server, CLIENTS);
                 var vm = ServerVm.of(cluster.process(server))) {
-            makePods(connections, count);
+            pods.growTo(connections, count);
             row(
                     count + " pods held by one server",
                     "1.2 GiB",
@@ -260,13 +263,6 @@ public final class ApiSpeed {
             try (var vm = ServerVm.of(cluster.process(server))) {
                 graphs.draw(vm, name, load);
             }
-        }
-    }
-
-    private void makePods(HttpConnections connections, int count) throws InterruptedException {
-        if (count > pods) {
-            new Pods(connections).make(pods, count);
-            pods = count;
         }
     }
 

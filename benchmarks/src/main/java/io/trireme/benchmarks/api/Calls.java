@@ -5,7 +5,7 @@ import io.trireme.benchmarks.load.ClosedLoop;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The calls of closed loads; client and connection have one number. */
-final class Calls {
+public final class Calls {
     private static final int OK = 200;
     private static final int CREATED = 201;
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
@@ -15,13 +15,12 @@ final class Calls {
     private final AtomicLong made = new AtomicLong();
     private final AtomicLong secrets = new AtomicLong();
 
-    Calls(HttpConnections connections) {
+    public Calls(HttpConnections connections) {
         this.connections = connections;
     }
 
-    /** Reads one pod. */
-    ClosedLoop.Call get() {
-        String path = Pods.LIST + "/" + Pods.name(0);
+    /** Reads one object. */
+    public ClosedLoop.Call get(String path) {
         return (client, end) ->
                 connections.get(
                         client, path, "application/json", status -> end.ended(status != OK));
@@ -57,11 +56,6 @@ final class Calls {
 
     /** Reads the first Secret of {@link #createSecret}. */
     ClosedLoop.Call getSecret() {
-        return (client, end) ->
-                connections.get(
-                        client,
-                        SECRETS + "/made-1",
-                        "application/json",
-                        status -> end.ended(status != OK));
+        return get(SECRETS + "/made-1");
     }
 }

@@ -1,6 +1,8 @@
 package io.trireme.benchmarks.api;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -15,69 +17,130 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
+import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.deploy.pki.ClusterPki;
 
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /**
- * Connections of HTTP/1.1 to one server, over TLS as the administrator, each with one request open
- * at a time. What receives an answer runs on an event loop and must not block.
+ * HTTP/1.1 connections over TLS as the administrator, spread evenly over API servers. Receivers run
+ * on an event loop and must not block. Servers close idle connections, so open them for each load.
  */
-final class HttpConnections implements AutoCloseable {
+public final class HttpConnections implements AutoCloseable {
     private static final int EVENT_LOOPS = 2;
     private static final int CHUNK_BYTES_MAX = 1 << 20;
     private static final int HEADER_BYTES_MAX = 8_192;
     private static final long CLOSE_SECONDS_MAX = 5;
+    private static final long CALL_SECONDS_MAX = 60;
+
+    /** More at once would exceed the handshake timeout of a server that has just started. */
+    private static final int HANDSHAKES_MAX = 32;
 
     private final MultiThreadIoEventLoopGroup loops =
             new MultiThreadIoEventLoopGroup(EVENT_LOOPS, NioIoHandler.newFactory());
-    private final URI server;
+    private final List<URI> servers;
     private final List<Channel> channels = new ArrayList<>();
 
-    private HttpConnections(URI server) {
-        this.server = server;
+    /**
+     * A whole response.
+     *
+     * @param status 0 if the connection was lost
+     */
+    record Response(int status, String body) {
+        private static final Pattern VERSION = Pattern.compile("\"resourceVersion\":\"(\\d+)\"");
+
+        /**
+         * @throws IllegalStateException unless the status is one of these
+         */
+        Response require(Integer... statuses) {
+            if (!List.of(statuses).contains(status)) {
+                throw new IllegalStateException("status " + status + ": " + body);
+            }
+            return this;
+        }
+
+        /** The first resourceVersion in the body. */
+        Optional<String> findVersion() {
+            return VERSION.matcher(body).results().map(match -> match.group(1)).findFirst();
+        }
     }
 
-    /** Connects them all, and waits until TLS stands. */
+    private HttpConnections(List<URI> servers) {
+        this.servers = servers;
+    }
+
+    /** Connects to one server and completes the handshakes. */
     static HttpConnections open(RunningCluster cluster, String server, int count)
             throws IOException, InterruptedException {
-        var files = cluster.admin();
+        return open(List.of(cluster.apiAddress(server)), cluster.admin().ca().getParent(), count);
+    }
+
+    /** Connects to the API servers in turn and completes the handshakes. */
+    public static HttpConnections open(MeasuredControlPlane controlPlane, int count)
+            throws IOException, InterruptedException {
+        return open(controlPlane.apiServers(), controlPlane.pki(), count);
+    }
+
+    private static HttpConnections open(List<URI> servers, Path pki, int count)
+            throws IOException, InterruptedException {
+        var files = ClusterPki.admin(pki);
         SslContext tls =
                 SslContextBuilder.forClient()
                         .trustManager(files.ca().toFile())
                         .keyManager(files.certificate().toFile(), files.key().toFile())
                         .build();
-        var connections = new HttpConnections(cluster.apiAddress(server));
+        var connections = new HttpConnections(servers);
         try {
-            for (int i = 0; i < count; i++) {
-                connections.channels.add(connections.connect(tls));
+            while (connections.count() < count) {
+                connections.add(tls, Math.min(HANDSHAKES_MAX, count - connections.count()));
             }
-            for (Channel channel : connections.channels) {
-                channel.pipeline().get(SslHandler.class).handshakeFuture().sync();
-            }
-        } catch (InterruptedException e) {
+        } catch (IOException | InterruptedException | RuntimeException e) {
             connections.close();
             throw e;
         }
         return connections;
     }
 
-    private Channel connect(SslContext tls) throws InterruptedException {
+    private void add(SslContext tls, int count) throws IOException, InterruptedException {
+        var handshakes = new ArrayList<Future<Channel>>();
+        for (int i = 0; i < count; i++) {
+            URI server = server(channels.size());
+            SslHandler handler =
+                    tls.newHandler(ByteBufAllocator.DEFAULT, server.getHost(), server.getPort());
+            channels.add(connect(server, handler));
+            handshakes.add(handler.handshakeFuture());
+        }
+        for (var handshake : handshakes) {
+            if (!handshake.await().isSuccess()) {
+                throw new IOException("TLS handshake failed", handshake.cause());
+            }
+        }
+    }
+
+    private URI server(int connection) {
+        return servers.get(connection % servers.size());
+    }
+
+    private Channel connect(URI server, SslHandler tls) throws InterruptedException {
         var initializer =
                 new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         channel.pipeline()
-                                .addLast(
-                                        tls.newHandler(
-                                                channel.alloc(),
-                                                server.getHost(),
-                                                server.getPort()))
+                                .addLast(tls)
                                 .addLast(
                                         new HttpClientCodec(
                                                 HEADER_BYTES_MAX,
@@ -95,7 +158,7 @@ final class HttpConnections implements AutoCloseable {
                 .channel();
     }
 
-    int count() {
+    public int count() {
         return channels.size();
     }
 
@@ -114,6 +177,30 @@ final class HttpConnections implements AutoCloseable {
         send(connection, HttpMethod.PUT, path, "application/json", body, receiver);
     }
 
+    /** Sends a request on the first connection and waits for the response. */
+    Response call(HttpMethod method, String path, String body) throws InterruptedException {
+        var response = new CompletableFuture<Response>();
+        var text = new StringBuilder();
+        var receiver =
+                new Receiver() {
+                    @Override
+                    public void part(ByteBuf bytes) {
+                        text.append(bytes.toString(StandardCharsets.UTF_8));
+                    }
+
+                    @Override
+                    public void ended(int status) {
+                        response.complete(new Response(status, text.toString()));
+                    }
+                };
+        send(0, method, path, "application/json", body, receiver);
+        try {
+            return response.get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IllegalStateException(method + " " + path + " got no response", e);
+        }
+    }
+
     private void send(
             int connection,
             HttpMethod method,
@@ -124,7 +211,8 @@ final class HttpConnections implements AutoCloseable {
         Channel channel = channels.get(connection);
         var answers = channel.pipeline().get(AnswerHandler.class);
         if (answers == null) {
-            receiver.ended(0); // The server has closed the connection.
+            // The connection is closed. Not on this stack: the receiver may send again at once.
+            channel.eventLoop().execute(() -> receiver.ended(0));
             return;
         }
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
@@ -135,7 +223,7 @@ final class HttpConnections implements AutoCloseable {
                         path,
                         channel.alloc().buffer(bytes.length).writeBytes(bytes));
         request.headers()
-                .set(HttpHeaderNames.HOST, server.getAuthority())
+                .set(HttpHeaderNames.HOST, server(connection).getAuthority())
                 .set(HttpHeaderNames.ACCEPT, accept)
                 .set(HttpHeaderNames.CONTENT_LENGTH, bytes.length);
         if (bytes.length > 0) {

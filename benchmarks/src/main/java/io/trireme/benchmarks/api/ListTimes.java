@@ -9,13 +9,21 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param allocatedBytes on the server's heap, by whatever it did in this time
  */
-record ListTimes(double firstByteMillis, double allMillis, long bytes, long allocatedBytes) {
+public record ListTimes(double firstByteMillis, double allMillis, long bytes, long allocatedBytes) {
     private static final int OK = 200;
 
     static ListTimes take(HttpConnections connections, ServerVm vm, String path, String accept) {
-        long allocatedBefore = vm.allocatedBytes();
+        long before = vm.allocatedBytes();
+        var list = take(connections, 0, path, accept);
+        return new ListTimes(
+                list.firstByteMillis, list.allMillis, list.bytes, vm.allocatedBytes() - before);
+    }
+
+    /** Without {@code allocatedBytes}, which is 0. */
+    public static ListTimes take(
+            HttpConnections connections, int connection, String path, String accept) {
         var receiver = new Timing(System.nanoTime());
-        connections.get(0, path, accept, receiver);
+        connections.get(connection, path, accept, receiver);
         int status = receiver.status.join();
         if (status != OK) {
             throw new IllegalStateException(path + " as " + accept + ": status " + status);
@@ -24,7 +32,7 @@ record ListTimes(double firstByteMillis, double allMillis, long bytes, long allo
                 (receiver.firstNanos - receiver.beganNanos) / 1e6,
                 (receiver.lastNanos - receiver.beganNanos) / 1e6,
                 receiver.bytes,
-                vm.allocatedBytes() - allocatedBefore);
+                0);
     }
 
     private static final class Timing implements Receiver {

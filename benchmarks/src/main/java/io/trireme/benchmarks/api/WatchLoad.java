@@ -1,15 +1,13 @@
 package io.trireme.benchmarks.api;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpMethod;
 import io.trireme.benchmarks.load.LatencyHistogram;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
@@ -17,16 +15,18 @@ import java.util.concurrent.locks.LockSupport;
  * Many watchers of the same objects, which change one after the other at a steady rate. Each change
  * carries the time when it was sent, so that each event tells how late it came.
  */
-final class WatchLoad {
+public final class WatchLoad {
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
     private static final String WATCH =
-            CONFIG_MAPS + "?watch=true&labelSelector=watched&timeoutSeconds=3600";
+            CONFIG_MAPS + "?watch=true&labelSelector=watched&timeoutSeconds=3600&resourceVersion=";
 
     /** A single one would change no faster than one write after the other is committed. */
     private static final int OBJECTS = 20;
 
     private static final String SENT = "sent-";
     private static final int OK = 200;
+    private static final int CREATED = 201;
+    private static final int CONFLICT = 409;
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final HttpConnections watchers;
@@ -36,7 +36,7 @@ final class WatchLoad {
     /** Of the run under way; all events of the one before have come when it begins. */
     private volatile LatencyHistogram latencies = new LatencyHistogram();
 
-    WatchLoad(HttpConnections watchers) {
+    public WatchLoad(HttpConnections watchers) {
         this.watchers = watchers;
     }
 
@@ -46,12 +46,17 @@ final class WatchLoad {
      * @param writes how long each change took until its answer
      * @param latencies how long until its event came, from the same moment
      */
-    record Result(long changes, long events, LatencyHistogram writes, LatencyHistogram latencies) {}
+    public record Result(
+            long changes, long events, LatencyHistogram writes, LatencyHistogram latencies) {}
 
-    /** Opens the watches and waits until each has told of all objects. */
-    void open() throws InterruptedException {
+    /**
+     * Opens the watches and waits until each has delivered every object.
+     *
+     * @param version as {@link #writeObjects} returned it
+     */
+    public void open(String version) {
         for (int i = 0; i < watchers.count(); i++) {
-            watchers.get(i, WATCH, "application/json", new Events());
+            new Watcher(i).watchFrom(version);
         }
         await((long) watchers.count() * OBJECTS);
     }
@@ -61,24 +66,24 @@ final class WatchLoad {
     }
 
     /**
-     * Makes the objects unless an earlier load did, with a time that counts for nothing. To be done
-     * before the watchers connect: a connection that asks for nothing is closed.
+     * Creates or changes each object once, and returns the resourceVersion from before that. Call
+     * it before the watchers connect, because servers close idle connections.
      */
-    static void makeObjects(HttpConnections writer) throws InterruptedException {
+    public static String writeObjects(HttpConnections writer) throws InterruptedException {
+        String version =
+                writer.call(HttpMethod.GET, CONFIG_MAPS + "?fieldSelector=metadata.name%3Dnone", "")
+                        .require(OK)
+                        .findVersion()
+                        .orElseThrow();
         for (int i = 0; i < OBJECTS; i++) {
-            var made = new CompletableFuture<Integer>();
-            writer.post(0, CONFIG_MAPS, body(name(i), 0), made::complete);
-            var written = new CompletableFuture<Integer>();
-            try {
-                made.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-                writer.put(0, CONFIG_MAPS + "/" + name(i), body(name(i), 0), written::complete);
-                if (written.get(LIMIT.toSeconds(), TimeUnit.SECONDS) != OK) {
-                    throw new IllegalStateException("a watched object: status " + written.join());
-                }
-            } catch (ExecutionException | TimeoutException e) {
-                throw new IllegalStateException("the watched objects could not be made", e);
+            String body = body(name(i), System.nanoTime());
+            var created =
+                    writer.call(HttpMethod.POST, CONFIG_MAPS, body).require(CREATED, CONFLICT);
+            if (created.status() == CONFLICT) {
+                writer.call(HttpMethod.PUT, CONFIG_MAPS + "/" + name(i), body).require(OK);
             }
         }
+        return version;
     }
 
     /**
@@ -86,7 +91,8 @@ final class WatchLoad {
      *
      * @throws IllegalStateException if one has not, or a write failed
      */
-    Result run(HttpConnections writer, int perSecond, Duration length) throws InterruptedException {
+    public Result run(HttpConnections writer, int perSecond, Duration length)
+            throws InterruptedException {
         latencies = new LatencyHistogram();
         long before = events.get();
         long changes = perSecond * length.toSeconds();
@@ -142,28 +148,35 @@ final class WatchLoad {
                 + "\"}}";
     }
 
-    /** Of one watcher. An event may lie in two parts, but its time seldom does. */
-    private final class Events implements Receiver {
-        private static final byte LINE_END = '\n';
+    /**
+     * One watcher. kube-apiserver ends a watch that falls behind, so it resumes as an informer
+     * would, and the delay counts.
+     */
+    private final class Watcher implements Receiver {
         private static final int DIGITS = 20;
+
+        private final int connection;
+        private Lines lines = new Lines();
 
         /** Where the time was in the last event, which is where it is in the next. */
         private int at;
 
+        Watcher(int connection) {
+            this.connection = connection;
+        }
+
+        void watchFrom(String version) {
+            lines = new Lines();
+            watchers.get(connection, WATCH + version, "application/json", this);
+        }
+
         @Override
         public void part(ByteBuf bytes) {
             long now = System.nanoTime();
-            int from = bytes.readerIndex();
-            for (int end = bytes.indexOf(from, bytes.writerIndex(), LINE_END);
-                    end >= 0;
-                    end = bytes.indexOf(from, bytes.writerIndex(), LINE_END)) {
-                take(bytes.slice(from, end - from), now);
-                from = end + 1;
-            }
+            lines.split(bytes, event -> take(event, now));
         }
 
         private void take(ByteBuf event, long now) {
-            events.incrementAndGet();
             if (!isMark(event, at)) {
                 at = Math.max(0, event.toString(StandardCharsets.US_ASCII).indexOf(SENT));
             }
@@ -172,9 +185,8 @@ final class WatchLoad {
                 for (int i = 0; i < DIGITS; i++) {
                     sent = 10 * sent + event.getByte(at + SENT.length() + i) - '0';
                 }
-                if (sent > 0) {
-                    latencies.add(now - sent);
-                }
+                latencies.add(now - sent);
+                events.incrementAndGet();
             }
         }
 
@@ -193,6 +205,11 @@ final class WatchLoad {
         @Override
         public void ended(int status) {
             ended.incrementAndGet();
+            if (status == OK) {
+                new HttpConnections.Response(status, lines.last())
+                        .findVersion()
+                        .ifPresent(this::watchFrom);
+            }
         }
     }
 }

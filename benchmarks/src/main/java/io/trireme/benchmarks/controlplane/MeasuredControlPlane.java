@@ -2,8 +2,10 @@ package io.trireme.benchmarks.controlplane;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 import javax.net.ssl.SSLContext;
 
@@ -14,6 +16,12 @@ public interface MeasuredControlPlane extends AutoCloseable {
 
     /** TLS as the administrator. */
     SSLContext adminTls();
+
+    /** The directory with the certificates of the administrator and of the etcd client. */
+    Path pki();
+
+    /** The loopback port of each store member's etcd API, by the member's name. */
+    Map<String, Integer> storePorts() throws IOException;
 
     /** The processes of store, API servers and schedulers. */
     List<ProcessHandle> processes() throws IOException;

@@ -1,6 +1,7 @@
 package io.trireme.benchmarks.controlplane;
 
 import io.trireme.benchmarks.etcd.EtcdMembers;
+import io.trireme.chaos.cluster.RunningCommand;
 import io.trireme.chaos.machines.FileTree;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiUnreachableException;
@@ -19,6 +20,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.random.RandomGenerator;
 
@@ -32,11 +35,14 @@ public final class StockControlPlane implements MeasuredControlPlane {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(250);
     private static final int LOG_LINES = 10;
+    private static final List<String> PROGRAMS =
+            List.of("etcd", "kube-apiserver", "kube-scheduler");
 
     private final Path programs;
     private final Path directory;
     private final ClusterPki.ClientFiles admin;
     private final List<URI> apiServers = new ArrayList<>();
+    private final Map<String, Integer> storePorts = new TreeMap<>();
     private final Map<String, Process> processes = new ConcurrentSkipListMap<>();
 
     /** For a JVM that exits without a close, for instance by Ctrl-C. */
@@ -54,7 +60,7 @@ public final class StockControlPlane implements MeasuredControlPlane {
      * @throws IOException naming the one that is missing
      */
     public static void requirePrograms(Path programs) throws IOException {
-        for (String name : List.of("etcd", "kube-apiserver", "kube-scheduler")) {
+        for (String name : PROGRAMS) {
             if (!Files.isExecutable(programs.resolve(name))) {
                 throw new IOException(
                         programs
@@ -63,6 +69,20 @@ public final class StockControlPlane implements MeasuredControlPlane {
                                 + "; conda-forge's kubernetes-server and etcd packages provide it");
             }
         }
+    }
+
+    /** The first line of each program's {@code --version}. */
+    public static String versions(Path programs) throws IOException, InterruptedException {
+        requirePrograms(programs);
+        var versions = new StringJoiner("; ");
+        for (String name : PROGRAMS) {
+            var command = List.of(programs.resolve(name).toString(), "--version");
+            try (var running = RunningCommand.start(command, Map.of(), "")) {
+                String out = running.await(START_LIMIT).requireSuccess().out();
+                versions.add(name + ": " + out.lines().findFirst().orElse("unknown"));
+            }
+        }
+        return versions.toString();
     }
 
     /**
@@ -96,6 +116,7 @@ public final class StockControlPlane implements MeasuredControlPlane {
         for (String name : etcd.commands().keySet()) {
             int port = ports.next();
             String store = etcd.clientUrls().get(apiServers.size());
+            storePorts.put(name, URI.create(store).getPort());
             run("kube-apiserver-" + name, apiServerCommand(etcd.pki(), name, port, store));
             apiServers.add(URI.create("https://127.0.0.1:" + port));
         }
@@ -143,6 +164,9 @@ public final class StockControlPlane implements MeasuredControlPlane {
                             programs.resolve("kube-scheduler").toString(),
                             "--kubeconfig=" + kubeconfig,
                             "--secure-port=0",
+                            // A leader that misses a renewal under load would exit.
+                            "--leader-elect-lease-duration=120s",
+                            "--leader-elect-renew-deadline=100s",
                             "--kube-api-qps=100000",
                             "--kube-api-burst=100000"));
         }
@@ -219,6 +243,16 @@ public final class StockControlPlane implements MeasuredControlPlane {
     @Override
     public SSLContext adminTls() {
         return TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
+    }
+
+    @Override
+    public Path pki() {
+        return admin.ca().getParent();
+    }
+
+    @Override
+    public Map<String, Integer> storePorts() {
+        return new TreeMap<>(storePorts);
     }
 
     @Override

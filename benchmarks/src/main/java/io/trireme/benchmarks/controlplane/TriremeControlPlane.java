@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 import javax.net.ssl.SSLContext;
 
@@ -45,6 +47,25 @@ public final class TriremeControlPlane implements MeasuredControlPlane {
     @Override
     public SSLContext adminTls() {
         return cluster.adminTls();
+    }
+
+    @Override
+    public Path pki() {
+        return cluster.admin().ca().getParent();
+    }
+
+    @Override
+    public Map<String, Integer> storePorts() throws IOException {
+        var ports = new TreeMap<String, Integer>();
+        for (String server : cluster.servers()) {
+            ports.put(server, cluster.etcdAddress(server).getPort());
+        }
+        return ports;
+    }
+
+    /** The fixture, with which a benchmark kills and restarts servers. */
+    public RunningCluster cluster() {
+        return cluster;
     }
 
     @Override

@@ -117,9 +117,14 @@ final class EtcdConnections implements AutoCloseable {
      * @throws IllegalStateException if that takes longer than the limit, or a member has ended
      */
     String awaitLeader(MemberProcesses processes, Duration limit) {
+        return awaitLeader(processes::requireAlive, limit);
+    }
+
+    /** The same, with a check that runs before each attempt. */
+    String awaitLeader(Runnable check, Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
         while (System.nanoTime() - end < 0) {
-            processes.requireAlive();
+            check.run();
             String leader = leader();
             if (!leader.isEmpty()) {
                 return leader;

@@ -32,13 +32,17 @@ final class Load {
     private final String leader;
     private final Duration lead;
     private final Duration length;
-    private final Puts puts = new Puts(PUT_PREFIX, PUT_KEYS, PUT_BYTES);
+    private final Puts puts = newPuts();
 
     Load(EtcdConnections connections, String leader, Duration lead, Duration length) {
         this.connections = connections;
         this.leader = leader;
         this.lead = lead;
         this.length = length;
+    }
+
+    static Puts newPuts() {
+        return new Puts(PUT_PREFIX, PUT_KEYS, PUT_BYTES);
     }
 
     /**
@@ -79,7 +83,7 @@ final class Load {
     }
 
     /** Of a key that the warm-up wrote. */
-    private static ClosedLoop.Call range(List<ManagedChannel> channels) {
+    static ClosedLoop.Call range(List<ManagedChannel> channels) {
         var stubs = KvStubs.of(channels);
         var request = RangeRequest.newBuilder().setKey(Keys.numbered(PUT_PREFIX, 1)).build();
         return (client, end) -> stubs.of(client).range(request, Answers.observer(_ -> {}, end));

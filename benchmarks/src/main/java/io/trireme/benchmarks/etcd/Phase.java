@@ -1,5 +1,6 @@
 package io.trireme.benchmarks.etcd;
 
+import io.trireme.benchmarks.load.Medians;
 import io.trireme.benchmarks.load.PhaseResult;
 
 import java.util.ArrayList;

@@ -70,8 +70,25 @@ public record Arguments(SortedMap<String, String> values) {
      */
     public <E extends Enum<E>> Set<E> some(String name, Class<E> type) {
         return Arrays.stream(values.get(name).split(","))
-                .map(one -> Enum.valueOf(type, one.toUpperCase(Locale.ROOT)))
+                .map(one -> constant(name, one, type))
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(type)));
+    }
+
+    private static <E extends Enum<E>> E constant(String name, String value, Class<E> type) {
+        return EnumSet.allOf(type).stream()
+                .filter(constant -> constant.name().equalsIgnoreCase(value))
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new IllegalArgumentException(
+                                        name + "=" + value + " is not one of " + all(type)));
+    }
+
+    /** The value that selects every constant in {@link #some}. */
+    public static <E extends Enum<E>> String all(Class<E> type) {
+        return EnumSet.allOf(type).stream()
+                .map(constant -> constant.name().toLowerCase(Locale.ROOT))
+                .collect(Collectors.joining(","));
     }
 
     /** Made if it is not there. */

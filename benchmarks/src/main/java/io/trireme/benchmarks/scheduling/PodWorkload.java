@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** The kinds of pods that are scheduled. Pods come in groups, like the replicas of Deployments. */
-enum PodWorkload {
+public enum PodWorkload {
     /** Requests only. */
     PLAIN,
     /** The pods of a group differ by at most one between zones. */
@@ -31,7 +31,7 @@ enum PodWorkload {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    Pod pod(String namespace, String name, String group) {
+    public Pod pod(String namespace, String name, String group) {
         var sameGroup = new LabelSelectorBuilder().addToMatchLabels(GROUP, group).build();
         var spec =
                 new PodSpecBuilder()

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
+import io.trireme.benchmarks.load.Parallel;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
@@ -28,13 +29,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.FutureTask;
 
 /** The client that loads either system: 32 concurrent callers, spread over the API servers. */
-final class SchedulingClient implements AutoCloseable {
+public final class SchedulingClient implements AutoCloseable {
+    /** For Trireme's servers: the nodes have no kubelets, and must not be tainted for that. */
+    public static final List<String> SETTINGS = List.of("node-monitor-grace-period=12h");
+
     private static final int CALLERS = 32;
     private static final int GROUP_SIZE_MAX = 100;
     private static final String NAMESPACE = "default";
@@ -54,13 +56,13 @@ final class SchedulingClient implements AutoCloseable {
      * @param cpu of the whole control plane in that time
      * @param satisfied whether the bindings obey the pods' constraints
      */
-    record Round(Duration created, Duration bound, Duration cpu, boolean satisfied) {}
+    public record Round(Duration created, Duration bound, Duration cpu, boolean satisfied) {}
 
     private interface Call {
         void run(ApiClient client, int number) throws InterruptedException;
     }
 
-    SchedulingClient(MeasuredControlPlane controlPlane, int nodes) throws IOException {
+    public SchedulingClient(MeasuredControlPlane controlPlane, int nodes) throws IOException {
         this.controlPlane = controlPlane;
         this.nodes = nodes;
         for (URI server : controlPlane.apiServers()) {
@@ -70,11 +72,8 @@ final class SchedulingClient implements AutoCloseable {
     }
 
     /** Creates ready nodes without kubelets, and the ServiceAccount that pods need. */
-    void prepare() throws InterruptedException, ExecutionException {
-        // One connection to each server, which the callers share.
-        for (HttpTransport transport : transports) {
-            transport.call(ApiCall.get("/version"));
-        }
+    public void prepare() throws InterruptedException, ExecutionException {
+        connect();
         var account =
                 new ServiceAccountBuilder()
                         .withNewMetadata()
@@ -97,6 +96,13 @@ final class SchedulingClient implements AutoCloseable {
                     Node node = client.resource(Node.class).create(node(number));
                     client.resource(Node.class).patch(ObjectKey.of(node), PatchType.MERGE, untaint);
                 });
+    }
+
+    /** Opens one connection to each server, which the callers share. An idle one gets closed. */
+    private void connect() throws InterruptedException {
+        for (HttpTransport transport : transports) {
+            transport.call(ApiCall.get("/version"));
+        }
     }
 
     private static Node node(int number) {
@@ -126,17 +132,19 @@ final class SchedulingClient implements AutoCloseable {
                 .build();
     }
 
-    /** Creates pods, waits until all are bound, and deletes them. */
-    Round schedule(PodWorkload workload, int pods)
+    /** Creates pods and waits until all are bound. */
+    public Round schedule(PodWorkload workload, int pods)
             throws IOException, InterruptedException, ExecutionException {
-        String prefix = "round-" + ++rounds + "-";
+        connect();
+        rounds++;
+        String prefix = prefix();
         int groupSize = Math.min(GROUP_SIZE_MAX, nodes / 2);
         var resource = client(0).resource(Pod.class);
         String version =
                 resource.list(NAMESPACE, ListOptions.ALL.withPage(1, "")).resourceVersion();
-        Round round;
-        try (var watcher = Executors.newVirtualThreadPerTaskExecutor()) {
-            var bindings = watcher.submit(() -> awaitBindings(version, pods));
+        var bindings = new FutureTask<>(() -> awaitBindings(version, pods));
+        Thread.ofVirtual().name("bindings").start(bindings);
+        try {
             Duration cpu = controlPlane.cpuTime();
             long start = System.nanoTime();
             inParallel(
@@ -150,19 +158,28 @@ final class SchedulingClient implements AutoCloseable {
                                                     prefix + number / groupSize)));
             Duration created = Duration.ofNanos(System.nanoTime() - start);
             var groups = bindings.get();
-            round =
-                    new Round(
-                            created,
-                            Duration.ofNanos(System.nanoTime() - start),
-                            controlPlane.cpuTime().minus(cpu),
-                            groups.values().stream().allMatch(workload::isSatisfiedBy));
+            return new Round(
+                    created,
+                    Duration.ofNanos(System.nanoTime() - start),
+                    controlPlane.cpuTime().minus(cpu),
+                    groups.values().stream().allMatch(workload::isSatisfiedBy));
+        } finally {
+            bindings.cancel(true);
         }
+    }
+
+    private String prefix() {
+        return "round-" + rounds + "-";
+    }
+
+    /** Deletes the pods of the last round. */
+    void delete(int pods) throws InterruptedException, ExecutionException {
+        String prefix = prefix();
         var atOnce = DeleteOptions.DEFAULT.withGracePeriodSeconds(0);
         inParallel(
                 pods,
                 (client, number) ->
                         client.resource(Pod.class).delete(NAMESPACE, prefix + number, atOnce));
-        return round;
     }
 
     /**
@@ -201,25 +218,7 @@ final class SchedulingClient implements AutoCloseable {
     }
 
     private void inParallel(int count, Call call) throws InterruptedException, ExecutionException {
-        var next = new AtomicInteger();
-        var callers = new ArrayList<Callable<Void>>();
-        for (int i = 0; i < CALLERS; i++) {
-            ApiClient client = client(i);
-            callers.add(
-                    () -> {
-                        for (int number = next.getAndIncrement();
-                                number < count;
-                                number = next.getAndIncrement()) {
-                            call.run(client, number);
-                        }
-                        return null;
-                    });
-        }
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (var caller : threads.invokeAll(callers)) {
-                caller.get();
-            }
-        }
+        Parallel.run(CALLERS, count, (caller, number) -> call.run(client(caller), number));
     }
 
     private ApiClient client(int caller) {

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -24,9 +23,6 @@ import java.util.concurrent.ExecutionException;
  */
 public final class SchedulingSpeed {
     private static final double GOAL_RATIO = 2;
-
-    /** The nodes have no kubelets, and must not be tainted for that during the run. */
-    private static final List<String> SETTINGS = List.of("node-monitor-grace-period=1h");
 
     private SchedulingSpeed() {}
 
@@ -61,7 +57,8 @@ public final class SchedulingSpeed {
             }
         }
         Map<PodWorkload, Round> trireme;
-        try (var controlPlane = TriremeControlPlane.start(given.folder(), SETTINGS)) {
+        try (var controlPlane =
+                TriremeControlPlane.start(given.folder(), SchedulingClient.SETTINGS)) {
             trireme = measure("Trireme", controlPlane, workloads, given);
         }
         System.exit(report(trireme, stock) ? 0 : 1);
@@ -79,10 +76,12 @@ public final class SchedulingSpeed {
             client.prepare();
             for (int i = 0; i < given.countOrNone("warmup"); i++) {
                 print(system + ", warm-up", pods, client.schedule(PodWorkload.PLAIN, pods));
+                client.delete(pods);
             }
             for (PodWorkload workload : workloads) {
                 rounds.put(workload, client.schedule(workload, pods));
                 print(system + ", " + workload.title(), pods, rounds.get(workload));
+                client.delete(pods);
             }
         }
         return rounds;

@@ -1,0 +1,83 @@
+package io.trireme.benchmarks.etcd;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.ManagedChannel;
+import io.trireme.benchmarks.load.ClosedLoop;
+import io.trireme.store.etcd.wire.KVGrpc;
+import io.trireme.store.etcd.wire.RangeRequest;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** An etcd client for the store of a running control plane. Loads are spread over all members. */
+public final class StoreClient implements AutoCloseable {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final int SAMPLE_KEYS = 100;
+
+    private final EtcdConnections connections;
+    private final Puts puts = Load.newPuts();
+
+    /**
+     * @param pki holds the etcd client's certificate
+     * @param ports of the members on loopback, by name
+     */
+    public StoreClient(Path pki, Map<String, Integer> ports) throws IOException {
+        this.connections = new EtcdConnections(pki, ports);
+    }
+
+    /** Puts of 256 bytes. The first client calls the leader. */
+    public ClosedLoop.Call puts() {
+        return puts.call(connect());
+    }
+
+    /** Linearizable ranges of one key. */
+    public ClosedLoop.Call ranges() {
+        return Load.range(connect());
+    }
+
+    /** Writes on every connection. That completes the handshakes and creates the ranges' key. */
+    private List<ManagedChannel> connect() {
+        List<ManagedChannel> channels = channels();
+        channels.forEach(channel -> stub(channel).put(puts.next()));
+        return channels;
+    }
+
+    /**
+     * The mean size of key and value, of the first keys with a prefix.
+     *
+     * @throws IllegalStateException if there is no such key
+     */
+    public double meanBytes(String prefix) {
+        var start = ByteString.copyFromUtf8(prefix);
+        var request =
+                RangeRequest.newBuilder()
+                        .setKey(start)
+                        .setRangeEnd(Keys.prefixEnd(start))
+                        .setLimit(SAMPLE_KEYS)
+                        .build();
+        return stub(channels().getFirst()).range(request).getKvsList().stream()
+                .mapToInt(pair -> pair.getKey().size() + pair.getValue().size())
+                .average()
+                .orElseThrow(() -> new IllegalStateException("no key begins with " + prefix));
+    }
+
+    private List<ManagedChannel> channels() {
+        return connections.toAll(connections.awaitLeader(() -> {}, LIMIT));
+    }
+
+    private static KVGrpc.KVBlockingStub stub(ManagedChannel channel) {
+        return KVGrpc.newBlockingStub(channel)
+                .withWaitForReady()
+                .withDeadlineAfter(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void close() {
+        connections.close();
+    }
+}
