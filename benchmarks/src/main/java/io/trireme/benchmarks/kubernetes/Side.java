@@ -1,0 +1,41 @@
+package io.trireme.benchmarks.kubernetes;
+
+import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
+import io.trireme.benchmarks.controlplane.StockControlPlane;
+import io.trireme.benchmarks.controlplane.TriremeControlPlane;
+import io.trireme.benchmarks.scheduling.SchedulingClient;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** The compared systems, in the order in which they are started and measured. */
+enum Side {
+    KUBERNETES("Kubernetes"),
+    TRIREME("Trireme");
+
+    final String title;
+
+    Side(String title) {
+        this.title = title;
+    }
+
+    Side other() {
+        return this == TRIREME ? KUBERNETES : TRIREME;
+    }
+
+    /** Starts the control plane and waits until its API servers and a scheduler are ready. */
+    MeasuredControlPlane start(Path programs, Path parent)
+            throws IOException, InterruptedException {
+        if (this == TRIREME) {
+            return TriremeControlPlane.start(parent, SchedulingClient.SETTINGS);
+        }
+        var stock = StockControlPlane.start(programs, parent);
+        try {
+            stock.startSchedulers();
+            return stock;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            stock.close();
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.trireme.benchmarks.scale;
+
+import io.trireme.benchmarks.controlplane.TriremeControlPlane;
+import io.trireme.chaos.cluster.RunningCommand;
+import io.trireme.chaos.cluster.TriremeScript;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.node.hollow.HollowNodeConfig;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * Processes of {@code trireme hollow-nodes}. Each node has its own certificate and connection. Each
+ * process prefers another server, and fails over to the rest.
+ */
+final class HollowNodeProcesses implements AutoCloseable {
+    private static final int NODES_PER_PROCESS_MAX = 500;
+    private static final int INDEXES = HollowNodeConfig.INDEX_MAX + 1;
+    private static final Duration EXIT_LIMIT = Duration.ofSeconds(30);
+
+    private final TriremeControlPlane controlPlane;
+
+    /** By the number of the process's first node. */
+    private final NavigableMap<Integer, RunningCommand> processes = new TreeMap<>();
+
+    HollowNodeProcesses(TriremeControlPlane controlPlane) {
+        this.controlPlane = controlPlane;
+    }
+
+    static String name(int number) {
+        return "hollow-" + number;
+    }
+
+    /**
+     * Splits the nodes from {@code from} to {@code to}, exclusive, so that each server gets about
+     * as many. Returns the first node of each process, and then {@code to}. Pod address ranges
+     * repeat after 4,096 nodes, and a process cannot span that point.
+     */
+    static List<Integer> planBounds(int from, int to, int servers) {
+        int count = servers * Math.ceilDiv(to - from, servers * NODES_PER_PROCESS_MAX);
+        var bounds = new TreeSet<Integer>();
+        for (long i = 0; i <= count; i++) {
+            bounds.add(from + (int) (i * (to - from) / count));
+        }
+        IntStream.range(from, to).filter(node -> node % INDEXES == 0).forEach(bounds::add);
+        return List.copyOf(bounds);
+    }
+
+    /** Starts nodes. They register some time after this returns. */
+    void start(int from, int to) throws IOException {
+        var pki = ClusterPki.openOrCreate(controlPlane.pki(), Instant.now());
+        for (int node = from; node < to; node++) {
+            pki.issueNode(name(node));
+        }
+        List<Integer> bounds = planBounds(from, to, controlPlane.apiServers().size());
+        for (int i = 1; i < bounds.size(); i++) {
+            startProcess(bounds.get(i - 1), bounds.get(i));
+        }
+    }
+
+    private void startProcess(int from, int to) throws IOException {
+        var servers = new ArrayList<>(controlPlane.apiServers());
+        Collections.rotate(servers, processes.size());
+        var command =
+                new ArrayList<>(
+                        List.of(TriremeScript.require().script().toString(), "hollow-nodes"));
+        servers.forEach(server -> command.add("--server=" + server));
+        command.add("--pki-dir=" + controlPlane.pki());
+        command.add("--first-index=" + from % INDEXES);
+        IntStream.range(from, to).mapToObj(HollowNodeProcesses::name).forEach(command::add);
+        Path log = controlPlane.cluster().folder().resolve("logs").resolve(name(from) + ".log");
+        var environment =
+                Map.of(
+                        "TRIREME_NO_BUILD",
+                        "1",
+                        "TRIREME_HEAP_MAX",
+                        "1g",
+                        "TRIREME_LOG_FILE",
+                        log.toString());
+        processes.put(from, RunningCommand.start(command, environment, ""));
+    }
+
+    /**
+     * @throws IllegalStateException if a process has exited
+     */
+    void requireAlive() throws InterruptedException {
+        for (var process : processes.entrySet()) {
+            if (!process.getValue().alive()) {
+                var result = process.getValue().await(EXIT_LIMIT);
+                throw new IllegalStateException(
+                        "the process of %s exited with %d: %s%s"
+                                .formatted(
+                                        name(process.getKey()),
+                                        result.exit(),
+                                        result.out(),
+                                        result.err()));
+            }
+        }
+    }
+
+    /** Kills the nodes from this number on, which must be where a {@link #start} began. */
+    void stopFrom(int number) throws InterruptedException {
+        var stopped = processes.tailMap(number, true);
+        stopped.values().forEach(RunningCommand::close);
+        for (RunningCommand process : stopped.values()) {
+            process.await(EXIT_LIMIT);
+        }
+        stopped.clear();
+    }
+
+    @Override
+    public void close() {
+        try {
+            stopFrom(0);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package io.trireme.benchmarks.scale;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.trireme.benchmarks.load.Parallel;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.DeleteOptions;
+import io.trireme.client.ListOptions;
+import io.trireme.client.ResourceClient;
+import io.trireme.client.json.ObjectCodec;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The nodes and pods of the cluster. Each step's pods belong to Deployments in its own namespace.
+ */
+final class Population {
+    private static final int CALLERS = 16;
+    private static final int REPLICAS = 100;
+    private static final int PAGE = 500;
+    private static final Duration POLL = Duration.ofSeconds(2);
+    private static final Duration STALL_LIMIT = Duration.ofMinutes(2);
+
+    private final ApiClients clients;
+    private final HollowNodeProcesses nodes;
+
+    private interface Count {
+        int read() throws InterruptedException;
+    }
+
+    Population(ApiClients clients, HollowNodeProcesses nodes) {
+        this.clients = clients;
+        this.nodes = nodes;
+    }
+
+    static String namespace(Step step) {
+        return "step-" + step.nodes();
+    }
+
+    /** Starts the step's nodes and waits until each has its Lease. */
+    void addNodes(Step before, Step step) throws IOException, InterruptedException {
+        nodes.start(before.nodes(), step.nodes());
+        var leases = clients.resource(0, Lease.class);
+        var registered = new AtomicInteger(before.nodes());
+        awaitCount(
+                "nodes",
+                step.nodes(),
+                () -> {
+                    while (registered.get() < step.nodes()
+                            && leases.find(
+                                            "kube-node-lease",
+                                            HollowNodeProcesses.name(registered.get()))
+                                    .isPresent()) {
+                        registered.incrementAndGet();
+                    }
+                    return registered.get();
+                });
+    }
+
+    /** Creates the step's Deployments and waits until all their pods are ready. */
+    void addPods(Step before, Step step) throws InterruptedException, ExecutionException {
+        String namespace = namespace(step);
+        int pods = step.minus(before).pods();
+        clients.connect();
+        clients.resource(0, Namespace.class)
+                .create(
+                        new NamespaceBuilder()
+                                .withNewMetadata()
+                                .withName(namespace)
+                                .endMetadata()
+                                .build());
+        Parallel.run(
+                CALLERS,
+                Math.ceilDiv(pods, REPLICAS),
+                (caller, number) -> {
+                    int replicas = Math.min(REPLICAS, pods - number * REPLICAS);
+                    clients.resource(caller, Deployment.class)
+                            .create(deployment(namespace, "app-" + number, replicas));
+                });
+        awaitCount("pods", pods, () -> readyPods(namespace));
+    }
+
+    private static Deployment deployment(String namespace, String name, int replicas) {
+        String json =
+                """
+            {"metadata": {"namespace": "%s", "name": "%s"},
+             "spec": {"replicas": %d, "selector": {"matchLabels": {"app": "%2$s"}},
+              "template": {"metadata": {"labels": {"app": "%2$s"}},
+               "spec": {"containers": [{"name": "main", "image": "example.test/main:1",
+                "resources": {"requests": {"cpu": "100m", "memory": "128Mi"}}}]}}}}
+            """
+                        .formatted(namespace, name, replicas);
+        return ObjectCodec.read(json.getBytes(UTF_8), Deployment.class);
+    }
+
+    private int readyPods(String namespace) throws InterruptedException {
+        return clients
+                .resource(0, Deployment.class)
+                .list(namespace, ListOptions.ALL)
+                .items()
+                .stream()
+                .map(Deployment::getStatus)
+                .filter(status -> status != null && status.getReadyReplicas() != null)
+                .mapToInt(DeploymentStatus::getReadyReplicas)
+                .sum();
+    }
+
+    private void awaitCount(String what, int wanted, Count count) throws InterruptedException {
+        int highest = 0;
+        long progressNanos = System.nanoTime();
+        for (int present = count.read(); present < wanted; present = count.read()) {
+            if (present > highest) {
+                highest = present;
+                progressNanos = System.nanoTime();
+            } else if (System.nanoTime() - progressNanos > STALL_LIMIT.toNanos()) {
+                throw new IllegalStateException(
+                        "%d of %d %s are ready, and no more for %d s"
+                                .formatted(present, wanted, what, STALL_LIMIT.toSeconds()));
+            }
+            nodes.requireAlive();
+            Thread.sleep(POLL);
+        }
+    }
+
+    int nodesNotReady() throws InterruptedException {
+        nodes.requireAlive();
+        return (int)
+                clients.resource(0, Node.class).list("", ListOptions.ALL).items().stream()
+                        .filter(node -> !isReady(node))
+                        .count();
+    }
+
+    private static boolean isReady(Node node) {
+        return node.getStatus().getConditions().stream()
+                .anyMatch(
+                        condition ->
+                                condition.getType().equals("Ready")
+                                        && condition.getStatus().equals("True"));
+    }
+
+    /** Deletes what a step added, however far it got. Its nodes must have been stopped. */
+    void remove(Step before, Step step) throws InterruptedException, ExecutionException {
+        String namespace = namespace(step);
+        clients.connect();
+        // A terminating namespace rejects the pods with which ReplicaSets would replace these.
+        delete(clients.resource(0, Namespace.class), "", namespace);
+        Parallel.run(
+                CALLERS,
+                step.minus(before).nodes(),
+                (caller, number) ->
+                        delete(
+                                clients.resource(caller, Node.class),
+                                "",
+                                HollowNodeProcesses.name(before.nodes() + number)));
+        for (List<Pod> page = firstPods(namespace); !page.isEmpty(); page = firstPods(namespace)) {
+            List<Pod> pods = page;
+            Parallel.run(
+                    CALLERS,
+                    pods.size(),
+                    (caller, number) ->
+                            delete(
+                                    clients.resource(caller, Pod.class),
+                                    namespace,
+                                    pods.get(number).getMetadata().getName()));
+        }
+    }
+
+    private List<Pod> firstPods(String namespace) throws InterruptedException {
+        return clients.resource(0, Pod.class)
+                .list(namespace, ListOptions.ALL.withPage(PAGE, ""))
+                .items();
+    }
+
+    private static void delete(ResourceClient<?> resource, String namespace, String name)
+            throws InterruptedException {
+        try {
+            resource.delete(namespace, name, DeleteOptions.DEFAULT.withGracePeriodSeconds(0));
+        } catch (ApiClientException e) {
+            if (!e.isNotFound()) {
+                throw e;
+            }
+        }
+    }
+}

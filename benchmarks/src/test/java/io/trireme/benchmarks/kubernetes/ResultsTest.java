@@ -1,0 +1,106 @@
+package io.trireme.benchmarks.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+class ResultsTest {
+    private static final Sizes SIZES =
+            new Sizes(Duration.ofSeconds(1), 1, 5_000, 500, 1_000, 2_000);
+
+    private final Results results = new Results();
+
+    private void add(Row row, Side side, double... values) {
+        for (double value : values) {
+            results.add(row, side, new Sample(value, Optional.empty()));
+        }
+    }
+
+    private String line(Row row) {
+        return results.table(Set.of(row), SIZES).lines().toList().getLast();
+    }
+
+    @Test
+    void lineHasValuesRatioAndEachSidesCost() {
+        results.add(
+                Row.GET,
+                Side.TRIREME,
+                new Sample(9_000, Optional.of(new Sample.Cost(0.1, 2, 0.5, 0.15))));
+        results.add(
+                Row.GET,
+                Side.KUBERNETES,
+                new Sample(1_000, Optional.of(new Sample.Cost(1.5, 12, 0.1, 0.07))));
+
+        assertEquals(
+                "| GET a pod, 64 clients | 9,000/s | 1,000/s | 9.00 | 8 | yes | 0.10 / 1.50 | 2.00 / 12.0 | 0.07 / 0.15 | 1 / 1 |",
+                line(Row.GET));
+        assertTrue(results.meetsGoals(Set.of(Row.GET)));
+    }
+
+    @Test
+    void ratioOfTimesIsInvertedAndComesFromMedians() {
+        add(Row.LIST, Side.TRIREME, 900, 100, 80);
+        add(Row.LIST, Side.KUBERNETES, 300, 500);
+
+        assertEquals(
+                "| LIST 5,000 pods as JSON, median | 100 ms | 400 ms | 4.00 | 10 | **no** | - / - | - / - | - / - | 3 / 2 |",
+                line(Row.LIST));
+        assertFalse(results.meetsGoals(Set.of(Row.LIST)));
+    }
+
+    @Test
+    void memoryGoalIsAnUpperLimit() {
+        add(Row.MEMORY, Side.TRIREME, 800);
+        add(Row.MEMORY, Side.KUBERNETES, 2_000);
+
+        assertTrue(line(Row.MEMORY).contains("| 800 MiB | 2,000 MiB | 0.40 | at most 0.5 | yes |"));
+        assertFalse(Row.MEMORY.isMetBy(0.9));
+    }
+
+    @Test
+    void oneFailureDiscardsTheOtherRunsOfThatSide() {
+        add(Row.POD, Side.TRIREME, 5_000);
+        add(Row.POD, Side.KUBERNETES, 100);
+        results.fail(Row.POD, Side.TRIREME);
+
+        assertTrue(line(Row.POD).contains("| **failed** | 100/s | - | 4 | - |"));
+        assertTrue(results.hasFailures());
+        assertFalse(results.meetsGoals(Set.of(Row.POD)));
+    }
+
+    @Test
+    void rowThatWasNotMeasuredMeetsNoGoal() {
+        assertTrue(line(Row.RANGE).contains("| - | - | - | 4 | - |"));
+        assertFalse(results.meetsGoals(Set.of(Row.RANGE)));
+    }
+
+    @Test
+    void firstSecondsAreComparedWithTheWarmRate() {
+        add(Row.CONFIGMAP, Side.TRIREME, 1_000);
+        var starts = new Starts();
+        starts.add(Side.TRIREME, new Starts.Start(7, 200));
+        starts.add(Side.TRIREME, new Starts.Start(9, 300));
+        starts.add(Side.KUBERNETES, new Starts.Start(12, 400));
+
+        assertEquals(
+                List.of(
+                        "| Kubernetes | 12.0 s | 400/s | - | - | 1 |",
+                        "| Trireme | 8.00 s | 250/s | 1,000/s | 0.25 | 2 |"),
+                starts.table(results).lines().skip(2).toList());
+    }
+
+    @Test
+    void rowsThatNeedManyObjectsAreMeasuredLast() {
+        assertEquals(
+                List.of(Row.POD, Row.RANGE, Row.LIST, Row.SCHEDULE, Row.MEMORY),
+                Row.inMeasuringOrder(
+                        Set.of(Row.MEMORY, Row.SCHEDULE, Row.RANGE, Row.LIST, Row.POD)));
+    }
+}
