@@ -1,6 +1,7 @@
 package io.trireme.apiserver;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 
 /** The destination of a streamed body. One thread writes; any thread may call {@link #isOpen}. */
@@ -24,6 +25,20 @@ public interface BodySink {
 
     /** Sends what was written so far. A watch flushes after each batch of events. */
     void flush() throws IOException;
+
+    /**
+     * Lets the connection's event loop write and flush what a source yields, while the calling
+     * thread sleeps. It returns when the source needs this thread, the client has caught up after
+     * reading too slowly, or the time is over. The source is never polled after it has returned or
+     * thrown. The caller must have flushed.
+     *
+     * @return false, at once, if this sink has no event loop
+     * @throws IOException if the client is too slow, or a write failed
+     */
+    default boolean relay(BodySource source, Duration limit)
+            throws IOException, InterruptedException {
+        return false;
+    }
 
     /** False once the client is gone or the server drains. */
     boolean isOpen();

@@ -1,9 +1,11 @@
 package io.trireme.apiserver.audit;
 
 import io.trireme.apiserver.BodySink;
+import io.trireme.apiserver.BodySource;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 
 /** A sink that passes a body on and keeps a copy, unless the body is too large for an event. */
 final class CopyingSink implements BodySink {
@@ -30,6 +32,18 @@ final class CopyingSink implements BodySink {
     public void write(byte[] buffer, int length) throws IOException {
         keep(buffer, length);
         sink.write(buffer, length);
+    }
+
+    @Override
+    public boolean relay(BodySource source, Duration limit)
+            throws IOException, InterruptedException {
+        return sink.relay(
+                onMore -> {
+                    var chunk = source.poll(onMore);
+                    chunk.ifPresent(bytes -> keep(bytes, bytes.length));
+                    return chunk;
+                },
+                limit);
     }
 
     private void keep(byte[] buffer, int length) {

@@ -1,10 +1,12 @@
 package io.trireme.serving.http;
 
 import io.trireme.apiserver.BodySink;
+import io.trireme.apiserver.BodySource;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
@@ -27,12 +29,14 @@ final class ReplyBody implements BodySink {
     static final int LENGTH_UNKNOWN = -1;
 
     private final ReplyChannel channel;
+    private final FanOut fanOut;
     private final Head head;
     private final boolean gzipAccepted;
     private ByteArrayOutputStream held = new ByteArrayOutputStream(1024);
     private OutputStream compressed;
 
-    ReplyBody(ReplyChannel channel, Head head, boolean gzipAccepted) {
+    ReplyBody(ReplyChannel channel, FanOut fanOut, Head head, boolean gzipAccepted) {
+        this.fanOut = fanOut;
         this.channel = channel;
         this.head = head;
         this.gzipAccepted = gzipAccepted;
@@ -82,6 +86,24 @@ final class ReplyBody implements BodySink {
             compressed.flush();
         }
         channel.flush();
+    }
+
+    @Override
+    public boolean relay(BodySource source, Duration limit)
+            throws IOException, InterruptedException {
+        if (held != null) {
+            flush();
+        }
+        new Relay(channel, this::sendWhole, source, fanOut).run(limit);
+        return true;
+    }
+
+    /** Leaves nothing in the compressor. */
+    private void sendWhole(byte[] chunk) throws IOException {
+        send(chunk);
+        if (compressed != null) {
+            compressed.flush();
+        }
     }
 
     @Override

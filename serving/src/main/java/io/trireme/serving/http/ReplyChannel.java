@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * The sending side of one exchange, used by the request's virtual thread. It counts the bytes that
  * the network has not taken yet and makes the writer wait when they are too many; Netty's own
  * writability comes too late here, since a write from another thread is only a queued task at
- * first.
+ * first. During a {@link Relay} the event loop writes instead, and never waits.
  */
 final class ReplyChannel {
     /** Bytes on their way that let the next write through. */
@@ -42,6 +42,7 @@ final class ReplyChannel {
     private boolean gone;
     private boolean draining;
     private boolean finished;
+    private boolean relayed;
     private Runnable closeAction;
     private Runnable goneAction;
 
@@ -235,14 +236,28 @@ final class ReplyChannel {
         }
     }
 
+    /** While relayed, writes are always let through: the writer checks {@link #hasCapacity}. */
+    synchronized void relayed(boolean value) {
+        relayed = value;
+    }
+
+    /** Whether the channel is open, and its client keeps up. */
+    synchronized boolean hasCapacity() {
+        return isOpen() && !mustWait(SLICE_MAX);
+    }
+
+    /** Waits until the channel has capacity or is closed. */
+    void awaitCapacity() throws IOException {
+        awaitRoom(SLICE_MAX);
+    }
+
     /** Waits until the bytes fit; at least one write is always let through. */
     private synchronized void reserve(int bytes) throws IOException {
-        if (mustWait(bytes)) {
-            channel.flush();
+        if (!relayed) {
             awaitRoom(bytes);
-        }
-        if (!isOpen()) {
-            throw new IOException(gone ? "the client is gone" : "the server is stopping");
+            if (!isOpen()) {
+                throw new IOException(gone ? "the client is gone" : "the server is stopping");
+            }
         }
         inFlightBytes += bytes;
     }
@@ -252,6 +267,10 @@ final class ReplyChannel {
     }
 
     private synchronized void awaitRoom(int bytes) throws IOException {
+        if (!mustWait(bytes)) {
+            return;
+        }
+        channel.flush();
         var patience = new PauseAwareTimeout(stallMax);
         try {
             while (mustWait(bytes)) {

@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.concurrent.EventExecutor;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
@@ -15,13 +16,16 @@ import io.trireme.serving.SecondText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Turns replies into what Netty writes; used by the requests' virtual threads. */
 final class ReplySender {
     private final FailureReplies failures;
     private final InstantSource clock;
     private final SecondText date = new SecondText(HttpDate::of);
+    private final Map<EventExecutor, FanOut> fanOuts = new ConcurrentHashMap<>();
 
     ReplySender(FailureReplies failures, InstantSource clock) {
         this.failures = failures;
@@ -81,7 +85,10 @@ final class ReplySender {
         Optional<WebSocketSink> sink = Optional.empty();
         try {
             if (WebSocketUpgrade.handshake(request, reply, protocol, channel.channel())) {
-                sink = Optional.of(WebSocketSink.begin(channel, reply.cut(), protocol));
+                sink =
+                        Optional.of(
+                                WebSocketSink.begin(
+                                        channel, fanOut(channel), reply.cut(), protocol));
             }
         } finally {
             if (sink.isEmpty()) {
@@ -139,6 +146,7 @@ final class ReplySender {
         var body =
                 new ReplyBody(
                         channel,
+                        fanOut(channel),
                         (gzip, length) -> {
                             sent[0] = true;
                             channel.writeHead(head(reply, framing, gzip, length));
@@ -155,6 +163,10 @@ final class ReplySender {
             return;
         }
         body.finish();
+    }
+
+    private FanOut fanOut(ReplyChannel channel) {
+        return fanOuts.computeIfAbsent(channel.channel().eventLoop(), FanOut::new);
     }
 
     private HttpResponse head(ApiReply reply, Framing framing, boolean gzip, int lengthBytes) {

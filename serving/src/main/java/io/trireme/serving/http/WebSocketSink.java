@@ -2,11 +2,13 @@ package io.trireme.serving.http;
 
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.BodySink;
+import io.trireme.apiserver.BodySource;
 
 import java.io.IOException;
+import java.time.Duration;
 
 /** A body that goes out as messages of a WebSocket. */
-record WebSocketSink(ReplyChannel channel, Cutter cutter) implements BodySink {
+record WebSocketSink(ReplyChannel channel, FanOut fanOut, Cutter cutter) implements BodySink {
     /** Sends the messages that a body is made of. */
     interface Cutter {
         /** Takes the next bytes of the body; a message may end in later ones. */
@@ -16,11 +18,13 @@ record WebSocketSink(ReplyChannel channel, Cutter cutter) implements BodySink {
     /**
      * @param protocol agreed to with the client; empty for none
      */
-    static WebSocketSink begin(ReplyChannel channel, ApiReply.Cut cut, String protocol)
+    static WebSocketSink begin(
+            ReplyChannel channel, FanOut fanOut, ApiReply.Cut cut, String protocol)
             throws IOException {
         var sink =
                 new WebSocketSink(
                         channel,
+                        fanOut,
                         switch (cut) {
                             case LINES -> new WebSocketLines(channel);
                             case FRAMES -> new WebSocketFrames(channel);
@@ -42,6 +46,13 @@ record WebSocketSink(ReplyChannel channel, Cutter cutter) implements BodySink {
     @Override
     public void flush() {
         channel.flush();
+    }
+
+    @Override
+    public boolean relay(BodySource source, Duration limit)
+            throws IOException, InterruptedException {
+        new Relay(channel, cutter::write, source, fanOut).run(limit);
+        return true;
     }
 
     @Override

@@ -4,6 +4,7 @@
  * <p>Event loop threads move bytes and never block. Each request runs on a virtual thread of its
  * own; the requests of an HTTP/1.1 connection run one after the other, those of HTTP/2 streams side
  * by side. A reply's thread waits while its client reads slowly, so a client can make the server
- * hold only a bounded number of bytes. This package knows nothing of users, roles or resources.
+ * hold only a bounded number of bytes. A reply that waits for events can let its event loop write
+ * them ({@code Relay}, {@code FanOut}). This package knows nothing of users, roles or resources.
  */
 package io.trireme.serving.http;

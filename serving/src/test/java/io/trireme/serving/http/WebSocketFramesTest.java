@@ -23,7 +23,10 @@ final class WebSocketFramesTest {
     WebSocketFramesTest() throws IOException {
         sink =
                 WebSocketSink.begin(
-                        new ReplyChannel(network, Duration.ofSeconds(10)), ApiReply.Cut.FRAMES, "");
+                        new ReplyChannel(network, Duration.ofSeconds(10)),
+                        new FanOut(network.eventLoop()),
+                        ApiReply.Cut.FRAMES,
+                        "");
     }
 
     @AfterEach

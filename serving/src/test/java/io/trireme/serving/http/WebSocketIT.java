@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.apiserver.ApiReply;
+import io.trireme.apiserver.BodySource;
 import io.trireme.apiserver.BodyWriter;
 import io.trireme.apiserver.HttpHeaders;
 
@@ -20,6 +21,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -51,6 +55,28 @@ final class WebSocketIT {
                 .newWebSocketBuilder()
                 .buildAsync(URI.create("wss://" + http.getAuthority() + "/watch"), messages)
                 .get(Wire.LIMIT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @Test
+    void relayedLinesAreMessagesToo() throws Exception {
+        var pending = new ArrayDeque<>(List.of("a\nb\n", "c\n"));
+        BodySource source =
+                onMore -> {
+                    onMore.run();
+                    return Optional.ofNullable(pending.poll()).map(text -> text.getBytes(UTF_8));
+                };
+        wire.serve(
+                (_, target) ->
+                        target.send(
+                                talking(
+                                        sink -> {
+                                            assertTrue(sink.relay(source, Wire.LIMIT));
+                                            sink.write("d\n".getBytes(UTF_8));
+                                        })));
+        var messages = new Messages();
+        connect(messages);
+        messages.closed.get(Wire.LIMIT.toSeconds(), TimeUnit.SECONDS);
+        assertEquals(List.of("a\n", "b\n", "c\n", "d\n"), List.copyOf(messages.texts));
     }
 
     /** What a client hears. */

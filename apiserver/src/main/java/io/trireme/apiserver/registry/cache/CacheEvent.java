@@ -2,9 +2,9 @@ package io.trireme.apiserver.registry.cache;
 
 import io.trireme.store.Revision;
 
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -25,8 +25,7 @@ public final class CacheEvent {
     private final Revision revision;
     private final Encodings budget;
 
-    /** Guarded by this. */
-    private final Map<Object, byte[]> encodings = new HashMap<>();
+    private final Map<Object, byte[]> encodings = new ConcurrentHashMap<>();
 
     CacheEvent(
             Type type,
@@ -60,48 +59,38 @@ public final class CacheEvent {
     }
 
     /**
-     * The event's bytes in a form.
+     * The event's bytes in a form that is costly to make. Callers wait for each other, so that the
+     * encoder, which may read the store or call a webhook, runs once.
      *
      * @param form equal for watchers that get equal bytes
      */
-    public byte[] encoded(Object form, Supplier<byte[]> encoder) {
-        byte[] made;
-        synchronized (this) {
-            byte[] known = encodings.get(form);
-            if (known != null) {
-                return known;
-            }
-            made = encoder.get();
-            encodings.put(form, made);
-        }
-        budget.add(this, form, made.length);
-        return made;
+    public synchronized byte[] encoded(Object form, Supplier<byte[]> encoder) {
+        return encodedWithoutWaiting(form, encoder);
     }
 
-    /**
-     * As {@link #encoded}, but of several events, of which this is the last. It is made of their
-     * own encodings, so not under a lock: watchers that come at the same moment may make it each.
-     */
-    public byte[] encodedUpToHere(Object form, Supplier<byte[]> encoder) {
-        synchronized (this) {
-            byte[] known = encodings.get(form);
-            if (known != null) {
-                return known;
-            }
+    /** As {@link #encoded}, but callers that come at the same moment may each run the encoder. */
+    public byte[] encodedWithoutWaiting(Object form, Supplier<byte[]> encoder) {
+        byte[] known = encodings.get(form);
+        if (known != null) {
+            return known;
         }
         byte[] made = encoder.get();
-        synchronized (this) {
-            byte[] known = encodings.putIfAbsent(form, made);
-            if (known != null) {
-                return known;
-            }
+        known = encodings.putIfAbsent(form, made);
+        if (known != null) {
+            return known;
         }
         budget.add(this, form, made.length);
         return made;
     }
 
-    synchronized void forget(Object form) {
+    void forget(Object form) {
         encodings.remove(form);
+    }
+
+    /** Whether both versions can be encoded without reading the store. */
+    public boolean isOnHeap() {
+        return object.body() instanceof StoredJson
+                && previous.map(before -> before.body() instanceof StoredJson).orElse(true);
     }
 
     /** The size of the larger one of the two versions. */

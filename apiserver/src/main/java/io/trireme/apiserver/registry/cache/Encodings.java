@@ -3,9 +3,7 @@ package io.trireme.apiserver.registry.cache;
 import io.trireme.store.Revision;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Queue;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
@@ -49,22 +47,15 @@ public final class Encodings {
     }
 
     /** An event holds a new one. */
-    void add(CacheEvent event, Object form, int sizeBytes) {
-        // Not under the lock, since events have one of their own.
-        push(new OfEvent(event, form, sizeBytes)).forEach(old -> old.event().forget(old.form()));
-    }
-
-    private synchronized List<OfEvent> push(OfEvent made) {
-        events.add(made);
-        eventBytes += made.sizeBytes();
-        var pushedOut = new ArrayList<OfEvent>();
+    synchronized void add(CacheEvent event, Object form, int sizeBytes) {
+        events.add(new OfEvent(event, form, sizeBytes));
+        eventBytes += sizeBytes;
         while (eventBytes > EVENT_BYTES_MAX && events.size() > 1) {
             var oldest = events.remove();
             eventBytes -= oldest.sizeBytes();
-            pushedOut.add(oldest);
+            oldest.event().forget(oldest.form());
         }
         makeRoom();
-        return pushedOut;
     }
 
     /**

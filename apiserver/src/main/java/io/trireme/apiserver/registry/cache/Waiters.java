@@ -1,65 +1,60 @@
 package io.trireme.apiserver.registry.cache;
 
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
 
 /**
  * Watchers that have seen everything, by what they wait for: an event wakes those that it may
- * concern and lets all others sleep, such as the kubelets of other nodes. Guarded by the lock that
- * it is made with.
+ * concern and lets all others sleep, such as the kubelets of other nodes. Guarded by the cache's
+ * lock.
  */
 final class Waiters {
-    private final Lock lock;
-    private final Map<Scope, Set<Waiter>> byScope = new HashMap<>();
+    private final Map<Scope, Set<Position>> byScope = new HashMap<>();
+    private List<Runnable> woken = new ArrayList<>();
 
-    private static final class Waiter {
-        private static final long NONE = -1;
+    /** A watcher's place in the ring. */
+    static final class Position {
+        private final Scope scope;
+        private long next;
 
-        private final Condition woken;
-        private long number = NONE;
+        /** Null unless it waits. A waiting position moves with the end of the ring. */
+        private Runnable onEvent;
 
-        Waiter(Condition woken) {
-            this.woken = woken;
+        Position(Scope scope, long next) {
+            this.scope = scope;
+            this.next = next;
+        }
+
+        boolean isWaiting() {
+            return onEvent != null;
+        }
+
+        /** The number of its next event, if it is not waiting. */
+        long next() {
+            return next;
+        }
+
+        void advance(int events) {
+            next += events;
         }
     }
 
-    Waiters(Lock lock) {
-        this.lock = lock;
-    }
-
-    /**
-     * Lets go of the lock until an event concerns a scope.
-     *
-     * @return the event's number; empty if the time is over
-     */
-    OptionalLong await(Scope scope, Duration limit) throws InterruptedException {
-        var waiter = new Waiter(lock.newCondition());
-        byScope.computeIfAbsent(scope, _ -> new HashSet<>()).add(waiter);
-        try {
-            long nanos = limit.toNanos();
-            while (waiter.number == Waiter.NONE) {
-                if (nanos <= 0) {
-                    return OptionalLong.empty();
-                }
-                nanos = waiter.woken.awaitNanos(nanos);
-            }
-            return OptionalLong.of(waiter.number);
-        } finally {
-            leave(scope, waiter);
+    /** Lets a position at the end of the ring wait, or replaces the action of a waiting one. */
+    void add(Position position, Runnable onEvent) {
+        if (!position.isWaiting()) {
+            byScope.computeIfAbsent(position.scope, _ -> new LinkedHashSet<>()).add(position);
         }
+        position.onEvent = onEvent;
     }
 
-    private void leave(Scope scope, Waiter waiter) {
-        var others = byScope.get(scope);
-        if (others != null && others.remove(waiter) && others.isEmpty()) {
-            byScope.remove(scope);
+    void remove(Position position) {
+        var others = byScope.get(position.scope);
+        if (others != null && others.remove(position) && others.isEmpty()) {
+            byScope.remove(position.scope);
         }
     }
 
@@ -83,11 +78,19 @@ final class Waiters {
         byScope.clear();
     }
 
-    private static void wake(Set<Waiter> waiting, long number) {
-        for (var waiter : waiting) {
-            waiter.number = number;
-            waiter.woken.signal();
+    private void wake(Set<Position> waiting, long number) {
+        for (var position : waiting) {
+            woken.add(position.onEvent);
+            position.next = number;
+            position.onEvent = null;
         }
+    }
+
+    /** The actions of the positions woken since the last call, to be run outside the lock. */
+    List<Runnable> takeWoken() {
+        var actions = woken;
+        woken = new ArrayList<>();
+        return actions;
     }
 
     int count() {

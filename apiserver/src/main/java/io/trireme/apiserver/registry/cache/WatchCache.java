@@ -6,7 +6,6 @@ import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
 import io.trireme.store.WatchEvent;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +21,10 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class WatchCache {
     private final GroupResource resource;
     private final ObjectIndexer indexer;
+
+    /** Event loops take it too, so it covers only short work in memory. */
     private final ReentrantLock lock = new ReentrantLock();
+
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     private final List<GroupListener> groupListeners = new CopyOnWriteArrayList<>();
@@ -35,10 +37,9 @@ public final class WatchCache {
 
     // Guarded by lock.
     private final EventRing events = new EventRing();
-    private final Waiters waiters = new Waiters(lock);
+    private final Waiters waiters = new Waiters();
     private boolean closed;
 
-    private final WatchBatcher crowds = new WatchBatcher();
     private final CacheMemory memory;
 
     /**
@@ -107,24 +108,25 @@ public final class WatchCache {
      * @return empty if changes after that revision are no longer known here
      */
     public Optional<Snapshot> at(Revision revision) {
+        Snapshot past;
+        List<CacheEvent> later;
         lock.lock();
         try {
             if (events.horizon().isAfter(revision)) {
                 return Optional.empty();
             }
-            var past = present;
-            long first = events.firstAfter(revision);
-            for (long number = events.end() - 1; number >= first; number--) {
-                var event = events.get(number);
-                past =
-                        event.previous().isPresent()
-                                ? past.with(event.previous().get())
-                                : past.without(event.object());
-            }
-            return Optional.of(past.at(revision));
+            past = present;
+            later = events.from(events.firstAfter(revision), EventRing.EVENTS_MAX);
         } finally {
             lock.unlock();
         }
+        for (var event : later.reversed()) {
+            past =
+                    event.previous().isPresent()
+                            ? past.with(event.previous().get())
+                            : past.without(event.object());
+        }
+        return Optional.of(past.at(revision));
     }
 
     /** The oldest revision from which a watch can still start. */
@@ -169,36 +171,56 @@ public final class WatchCache {
     public record Opened(Snapshot state, WatchCursor cursor) {}
 
     /**
-     * @param next the number of the event that follows these
-     */
-    record Batch(List<CacheEvent> events, long next) {}
-
-    /**
-     * Events from a number on, among them all that concern a scope; waits for the first such one.
+     * The events from a position on, which stays where it is.
      *
-     * @return without events if there was none in time; empty if some are lost, or the cache is
-     *     closed and nothing is left
+     * @return empty if some are lost, or the cache is closed and nothing is left
      */
-    Optional<Batch> eventsFrom(long number, Scope scope, int max, Duration limit)
-            throws InterruptedException {
-        lock.lockInterruptibly();
+    Optional<List<CacheEvent>> peek(Waiters.Position position, int max) {
+        lock.lock();
         try {
-            long first = number;
-            if (number == events.end() && !closed) {
-                first = waiters.await(scope, limit).orElse(events.end());
-            }
-            if (!events.reaches(first) || (closed && first == events.end())) {
-                return Optional.empty();
-            }
-            var found = events.from(first, max);
-            return Optional.of(new Batch(found, first + found.size()));
+            long first = position.isWaiting() ? events.end() : position.next();
+            return !events.reaches(first) || (closed && first == events.end())
+                    ? Optional.empty()
+                    : Optional.of(events.from(first, max));
         } finally {
             lock.unlock();
         }
     }
 
-    WatchBatcher crowds() {
-        return crowds;
+    /**
+     * Moves a position over events that {@link #peek} returned.
+     *
+     * @param onMore runs once when {@link #peek} has more to report, which may be at once. The next
+     *     call replaces it.
+     */
+    void advance(Waiters.Position position, int count, Runnable onMore) {
+        lock.lock();
+        try {
+            position.advance(count);
+            if (position.isWaiting() || (position.next() == events.end() && !closed)) {
+                waiters.add(position, onMore);
+                return;
+            }
+        } finally {
+            lock.unlock();
+        }
+        onMore.run();
+    }
+
+    void leave(Waiters.Position position) {
+        lock.lock();
+        try {
+            waiters.remove(position);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Ends a change. Watchers are woken after the unlock, since each takes the lock next. */
+    private void unlockAndWake() {
+        var woken = waiters.takeWoken();
+        lock.unlock();
+        woken.forEach(Runnable::run);
     }
 
     /** How many watchers wait for events just now. */
@@ -228,7 +250,7 @@ public final class WatchCache {
             }
             present = next;
         } finally {
-            lock.unlock();
+            unlockAndWake();
         }
         groupListeners.forEach(listener -> changedGroups.forEach(listener::changed));
         changedGroups.clear();
@@ -316,7 +338,6 @@ public final class WatchCache {
 
     /** Starts anew from a state of the store; watchers of before are overtaken. */
     void replace(Snapshot next, Revision revision) {
-
         lock.lock();
         try {
             present = next.at(revision);
@@ -324,7 +345,7 @@ public final class WatchCache {
             events.clear(revision);
             waiters.wakeAll(lost);
         } finally {
-            lock.unlock();
+            unlockAndWake();
         }
         groupListeners.forEach(GroupListener::reloaded);
         listeners.forEach(Runnable::run);
@@ -337,7 +358,7 @@ public final class WatchCache {
             closed = true;
             waiters.wakeAll(events.end());
         } finally {
-            lock.unlock();
+            unlockAndWake();
         }
     }
 }

@@ -8,14 +8,20 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * What one watch sends of events, as its selection sees them. Watches that take the same events in
- * the same form share the bytes of all of them. Of one thread.
+ * the same form share the bytes of all of them. Used by one thread at a time.
  */
 final class WatchLines {
     /** The size of the objects whose events are encoded together. */
     private static final int BATCH_BYTES_MAX = 256 << 10;
+
+    /** The size of the objects whose events an event loop sends in one write. */
+    private static final int LIGHT_BYTES_MAX = 64 << 10;
+
+    private static final byte[] NOTHING = {};
 
     private final Selection selection;
     private final ReplyForm form;
@@ -61,6 +67,27 @@ final class WatchLines {
         return sent;
     }
 
+    /**
+     * Whether an event loop may call {@link #lines} for these events: they are small, and need no
+     * store, conversion or Table.
+     */
+    boolean areLight(List<CacheEvent> events) {
+        int bytes = 0;
+        for (var event : events) {
+            bytes += event.bodyBytes();
+            if (bytes > LIGHT_BYTES_MAX || !isLight(event)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isLight(CacheEvent event) {
+        return form.shape() != ReplyForm.Shape.TABLE
+                && selection.view().identity()
+                && event.isOnHeap();
+    }
+
     /** Where the events end that are encoded together; a large one stands alone. */
     private int batchEnd(List<CacheEvent> events, int from) {
         // Where another process converts the objects, one may fail: those before it still go out.
@@ -87,13 +114,28 @@ final class WatchLines {
     }
 
     private boolean sendBatch(List<CacheEvent> events, ReplyBuffer out) throws IOException {
-        var several = new Several(events.size(), form, selection);
-        byte[] lines = events.getLast().encodedUpToHere(several, () -> lines(events));
+        byte[] lines = lines(events);
         out.append(lines);
         return lines.length > 0;
     }
 
-    private byte[] lines(List<CacheEvent> events) {
+    /** The bytes of what concerns the selection among consecutive events. */
+    byte[] lines(List<CacheEvent> events) {
+        return switch (events.size()) {
+            case 0 -> NOTHING;
+            case 1 ->
+                    shown(events.getFirst())
+                            .map(shown -> line(events.getFirst(), shown))
+                            .orElse(NOTHING);
+            default ->
+                    events.getLast()
+                            .encodedWithoutWaiting(
+                                    new Several(events.size(), form, selection),
+                                    () -> joined(events));
+        };
+    }
+
+    private byte[] joined(List<CacheEvent> events) {
         var lines = new ByteArrayOutputStream();
         for (var event : events) {
             shown(event).ifPresent(shown -> lines.writeBytes(line(event, shown)));
@@ -121,9 +163,12 @@ final class WatchLines {
 
     private byte[] line(CacheEvent event, Shown shown) {
         boolean columns = wantsColumns();
-        return event.encoded(
-                new Encoding(form, shown.type(), columns, selection.view()),
-                () -> renderer.event(form, shown.type(), shown.object(), columns));
+        var encoding = new Encoding(form, shown.type(), columns, selection.view());
+        Supplier<byte[]> encoder =
+                () -> renderer.event(form, shown.type(), shown.object(), columns);
+        return isLight(event)
+                ? event.encodedWithoutWaiting(encoding, encoder)
+                : event.encoded(encoding, encoder);
     }
 
     private boolean columnsDue() {

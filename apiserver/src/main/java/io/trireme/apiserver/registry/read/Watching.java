@@ -10,6 +10,7 @@ import io.trireme.api.text.GoText;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.HttpHeaders;
+import io.trireme.apiserver.registry.cache.CacheEvent;
 import io.trireme.apiserver.registry.cache.CacheFeed;
 import io.trireme.apiserver.registry.cache.CachedObject;
 import io.trireme.apiserver.registry.cache.WatchCursor;
@@ -24,7 +25,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Serves watches from the watch cache, each on its request's own thread. */
+/**
+ * Serves watches from the watch cache. A watch's own thread sends the initial objects, bookmarks
+ * and events that are costly to encode. In between it sleeps, and the connection's event loop sends
+ * the events ({@link BodySink#relay}).
+ */
 public final class Watching {
     /** A watch that names no time ends after one to two of these, so that clients spread. */
     private static final Duration TIMEOUT_MIN = Duration.ofMinutes(30);
@@ -204,6 +209,7 @@ public final class Watching {
             sink.onClose(reader::interrupt);
             try (var _ = start.cursor()) {
                 sendInitial();
+                loadEncoder();
                 follow();
             } catch (ApiStatusException e) {
                 // An object that cannot be shown (a conversion failed, its body is compacted): the
@@ -240,6 +246,15 @@ public final class Watching {
             sink.flush();
         }
 
+        /**
+         * The first protobuf message of a kind reads tables from the jar, which no event loop may.
+         */
+        private void loadEncoder() {
+            if (form.syntax() == ReplyForm.Syntax.PROTOBUF) {
+                var _ = renderer.bookmark(form, sentRevision, false);
+            }
+        }
+
         private void follow() throws IOException, InterruptedException {
             long begin = System.nanoTime();
             long end = begin + timeout.toNanos();
@@ -258,6 +273,12 @@ public final class Watching {
                 // Read before the events: what comes up to here is in them.
                 var progress = feed.progress();
                 var wait = due ? Duration.ZERO : min(Duration.ofNanos(wake), POLL_LIMIT);
+                if (!due && !start.cursor().isBehind() && sink.relay(this::poll, wait)) {
+                    if (!sink.isOpen()) {
+                        return;
+                    }
+                    wait = Duration.ZERO;
+                }
                 var events = start.cursor().next(wait);
                 if (events.isEmpty()) {
                     // Too slow, or the cache began anew: the client resumes from what it has.
@@ -271,6 +292,19 @@ public final class Watching {
                 }
                 out.flush();
             }
+        }
+
+        /** Runs on an event loop, while the watch's thread sleeps. */
+        private Optional<byte[]> poll(Runnable onMore) {
+            return start.cursor().poll(lines::areLight, onMore).map(this::encode);
+        }
+
+        private byte[] encode(List<CacheEvent> events) {
+            byte[] bytes = lines.lines(events);
+            if (bytes.length > 0) {
+                sentRevision = Math.max(sentRevision, events.getLast().revision().value());
+            }
+            return bytes;
         }
 
         private void sendBookmark(Revision progress) throws IOException {

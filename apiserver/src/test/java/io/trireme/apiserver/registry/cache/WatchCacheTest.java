@@ -21,12 +21,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 final class WatchCacheTest {
     private final WatchCache cache =
@@ -34,6 +35,7 @@ final class WatchCacheTest {
                     new GroupResource("", "configmaps"),
                     new Indexer(),
                     new CacheMemory(new InMemoryStore(), 1L << 30));
+    private final AtomicInteger wakes = new AtomicInteger();
 
     @Test
     void snapshotHoldsWhatWasPutAndNotWhatWasDeleted() {
@@ -132,6 +134,7 @@ final class WatchCacheTest {
         put(EventRing.EVENTS_MAX + 2, "mine/n1");
         var events = batch.get(10, TimeUnit.SECONDS).orElseThrow();
         assertEquals(List.of("mine/n1"), events.stream().map(one -> one.object().path()).toList());
+        cursor.close();
         assertEquals(0, cache.waiting());
     }
 
@@ -144,30 +147,97 @@ final class WatchCacheTest {
     }
 
     @Test
-    void manyWatchersOfTheSameLetEventsGather() throws InterruptedException {
-        var crowd = new ArrayList<WatchCursor>();
-        for (int i = 0; i < 1000; i++) {
-            var cursor = cache.openAtPresent(Scope.ALL).cursor();
-            assertEquals(List.of(), cursor.next(Duration.ZERO).orElseThrow());
-            crowd.add(cursor);
-        }
-        var one = crowd.getFirst();
-        var alone = cache.openAtPresent(new Scope.One("a/x")).cursor();
+    void pollTakesAllOrNothing() throws InterruptedException {
+        var cursor = cache.openAtPresent(Scope.ALL).cursor();
         put(1, "a/x");
-        assertEquals(1, next(one).orElseThrow().size());
-        assertEquals(1, next(alone).orElseThrow().size());
-        put(2, "a/x");
-        // Whoever looks without time to wait takes what is there.
-        assertEquals(1, one.next(Duration.ZERO).orElseThrow().size());
-        assertEquals(1, next(alone).orElseThrow().size());
-        long now = TimeUnit.DAYS.toNanos(1) + 1;
-        long end = now - 1 + TimeUnit.MILLISECONDS.toNanos(75);
-        var joined = cache.crowds().join(Scope.ALL);
-        assertEquals(end, joined.pauseEndNanos(now));
-        assertEquals(end, joined.pauseEndNanos(now + 1_000_000));
-        assertEquals(now, cache.crowds().join(new Scope.One("a/x")).pauseEndNanos(now));
-        crowd.forEach(WatchCursor::close);
-        assertEquals(now, joined.pauseEndNanos(now));
+        put(2, "a/y");
+        assertTrue(cursor.poll(_ -> false, wakes::incrementAndGet).isEmpty());
+        assertEquals(2, poll(cursor).orElseThrow().size());
+        for (int i = 0; i <= WatchCursor.BATCH_MAX; i++) {
+            put(3 + i, "a/x");
+        }
+        assertEquals(1, wakes.get());
+        assertTrue(poll(cursor).isEmpty());
+        assertEquals(
+                new Revision(3), cursor.next(Duration.ZERO).orElseThrow().getFirst().revision());
+        assertTrue(cursor.isBehind());
+        assertEquals(1, cursor.next(Duration.ZERO).orElseThrow().size());
+        assertFalse(cursor.isBehind());
+    }
+
+    @Test
+    void eventDuringAPollWakesTheWatcher() {
+        var cursor = cache.openAtPresent(Scope.ALL).cursor();
+        // First while the cursor is not waiting yet, then while it is.
+        for (int round = 1; round <= 2; round++) {
+            int revision = round;
+            Predicate<List<CacheEvent>> racing =
+                    _ -> {
+                        put(revision, "a/x");
+                        return true;
+                    };
+            var woken = new AtomicInteger();
+            assertEquals(List.of(), cursor.poll(racing, woken::incrementAndGet).orElseThrow());
+            assertEquals(1, woken.get());
+            assertEquals(
+                    List.of(new Revision(revision)),
+                    poll(cursor).orElseThrow().stream().map(CacheEvent::revision).toList());
+        }
+    }
+
+    @Test
+    void watcherOfAPartIsNotOvertakenBetweenThreadAndLoop() throws InterruptedException {
+        var cursor = cache.openAtPresent(new Scope.Namespace("mine")).cursor();
+        assertEquals(List.of(), cursor.next(Duration.ZERO).orElseThrow());
+        for (int i = 0; i <= EventRing.EVENTS_MAX; i++) {
+            put(1 + i, "other/x");
+        }
+        assertEquals(List.of(), poll(cursor).orElseThrow());
+        assertEquals(0, wakes.get());
+        cursor.close();
+        assertEquals(0, cache.waiting());
+    }
+
+    @Test
+    void polledWatcherLearnsOfAReplacementAndOfTheEnd() {
+        var replaced = cache.openAtPresent(Scope.ALL).cursor();
+        assertEquals(List.of(), poll(replaced).orElseThrow());
+        replace(9, "a/x", 3);
+        assertEquals(1, wakes.get());
+        assertTrue(poll(replaced).isEmpty());
+
+        var closed = cache.openAtPresent(Scope.ALL).cursor();
+        put(10, "a/x");
+        cache.close();
+        assertEquals(1, poll(closed).orElseThrow().size());
+        assertEquals(2, wakes.get());
+        assertTrue(poll(closed).isEmpty());
+    }
+
+    /** An event loop must not wait for another watcher's call to a conversion webhook. */
+    @Test
+    void slowEncodingDelaysNeitherAnotherFormNorAnEviction() throws Exception {
+        var cursor = cache.openAtPresent(Scope.ALL).cursor();
+        put(1, "a/x");
+        var event = poll(cursor).orElseThrow().getFirst();
+        Runnable onLoop =
+                () -> {
+                    event.encodedWithoutWaiting("small", () -> new byte[1]);
+                    event.encodedWithoutWaiting("large", () -> new byte[Encodings.EVENT_BYTES_MAX]);
+                };
+        byte[] slow =
+                event.encoded(
+                        "slow",
+                        () ->
+                                CompletableFuture.runAsync(onLoop)
+                                        .orTimeout(20, TimeUnit.SECONDS)
+                                        .thenApply(_ -> new byte[2])
+                                        .join());
+        assertEquals(2, slow.length);
+    }
+
+    private Optional<List<CacheEvent>> poll(WatchCursor cursor) {
+        return cursor.poll(_ -> true, wakes::incrementAndGet);
     }
 
     private static Optional<List<CacheEvent>> next(WatchCursor cursor) {

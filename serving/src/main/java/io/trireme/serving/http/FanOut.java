@@ -1,0 +1,120 @@
+package io.trireme.serving.http;
+
+import io.netty.util.concurrent.EventExecutor;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The streams of one event loop that have something to send, served in arrival order.
+ *
+ * <p>The loop serves them in short turns and does its other I/O in between. After an initial burst,
+ * turns get a fixed share of the loop's time. So a single change reaches all streams at once. Under
+ * load a stream waits longer for its turn, and then sends more in one write.
+ */
+final class FanOut {
+    private static final Logger LOG = LoggerFactory.getLogger(FanOut.class);
+
+    /** Under sustained load, turns take one part in this many of the loop's time. */
+    static final int SHARE_DIVISOR = 3;
+
+    /** The time that turns may take without a pause after a quiet period. */
+    static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** Added to a pause, so that the loop wakes once for several turns. */
+    private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(3);
+
+    /** A turn ends with whichever limit it meets first. */
+    private static final int TURN_STREAMS_MAX = 16;
+
+    static final long TURN_NANOS_MAX = TimeUnit.MICROSECONDS.toNanos(500);
+
+    /** A turn that took longer was held up, for example by the garbage collector. */
+    private static final long CHARGE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** The estimated cost of a stream that continues on its own thread, outside the turn. */
+    static final long THREAD_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+
+    /** A stream, as its event loop sees it. */
+    interface Stream {
+        /**
+         * Writes what is ready, without flushing.
+         *
+         * @return false if it woke its thread instead
+         */
+        boolean write();
+
+        void flush();
+    }
+
+    private final EventExecutor loop;
+    private final Queue<Stream> ready = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+
+    /** When the turns so far are within their share again. The event loop only. */
+    private long paidOffNanos;
+
+    FanOut(EventExecutor loop) {
+        this.loop = loop;
+        paidOffNanos = now();
+    }
+
+    /** Queues a stream for one write. Any thread may call it. */
+    void add(Stream stream) {
+        ready.add(stream);
+        if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+            try {
+                loop.execute(this::scheduleTurn);
+            } catch (RejectedExecutionException e) {
+                LOG.atDebug()
+                        .addKeyValue("reason", e.getMessage())
+                        .log("event loop has stopped and closed its streams");
+            }
+        }
+    }
+
+    /** Even without a delay a turn is scheduled, since the loop runs plain tasks before any I/O. */
+    private void scheduleTurn() {
+        long excess = paidOffNanos - now() - SHARE_DIVISOR * BURST_NANOS;
+        long delay = excess > 0 ? excess + PAUSE_NANOS_MIN : 0;
+        var _ = loop.schedule(this::turn, delay, TimeUnit.NANOSECONDS);
+    }
+
+    private void turn() {
+        long began = now();
+        var written = new ArrayList<Stream>(TURN_STREAMS_MAX);
+        int threads = 0;
+        try {
+            while (written.size() + threads < TURN_STREAMS_MAX
+                    && now() - began < TURN_NANOS_MAX
+                    && !ready.isEmpty()) {
+                var stream = ready.remove();
+                if (stream.write()) {
+                    written.add(stream);
+                } else {
+                    threads++;
+                }
+            }
+            // Last, so that the streams of one HTTP/2 connection share a system call.
+            written.forEach(Stream::flush);
+        } finally {
+            long cost = Math.min(now() - began, CHARGE_NANOS_MAX) + threads * THREAD_NANOS;
+            paidOffNanos = began + Math.max(0, paidOffNanos - began) + SHARE_DIVISOR * cost;
+            scheduled.set(false);
+            if (!ready.isEmpty() && scheduled.compareAndSet(false, true)) {
+                scheduleTurn();
+            }
+        }
+    }
+
+    private long now() {
+        return loop.ticker().nanoTime();
+    }
+}
