@@ -29,6 +29,7 @@ import io.trireme.store.Transaction;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.files.StoredPeers;
 import io.trireme.store.ratis.transport.Calls;
 import io.trireme.store.ratis.transport.MemberVersion;
@@ -38,6 +39,8 @@ import io.trireme.store.ratis.transport.PeerServer;
 import io.trireme.store.ratis.transport.PeerTls;
 import io.trireme.store.ratis.transport.Routes;
 
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupInfoRequest;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -49,16 +52,21 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Members of a running group are changed. */
 @Timeout(120)
@@ -247,7 +255,7 @@ class MembersIT {
         long term = leader().status().term();
 
         String stalled = group.newcomer();
-        try (var _ = reportOnlyVersion(stalled);
+        try (var _ = reportVersion(stalled, _ -> {});
                 var peers = new PeerClient(PeerTls.read(group.config(leader).tls()), 1 << 20)) {
             var adding = beginToAdd(peers, leader, stalled);
             put(leader(), 50, 150);
@@ -256,15 +264,56 @@ class MembersIT {
         assertEquals(term, leader().status().term());
     }
 
+    @Test
+    void heartbeatsGoOnWhileASnapshotChunkIsUnanswered() throws Exception {
+        String leader = group.awaitLeader();
+        until(() -> hasCheckpoint(leader));
+        var chunks = new AtomicInteger();
+        var heartbeats = new AtomicInteger();
+        var heard = AppendEntriesReplyProto.newBuilder().setResult(AppendResult.SUCCESS).build();
+        Consumer<Routes> holdsChunks =
+                routes ->
+                        routes.add(
+                                        Calls.INSTALL_SNAPSHOT,
+                                        _ -> {
+                                            chunks.incrementAndGet();
+                                            return new CompletableFuture<>();
+                                        })
+                                .add(
+                                        Calls.APPEND_ENTRIES,
+                                        _ -> {
+                                            heartbeats.addAndGet(Math.min(1, chunks.get()));
+                                            return completedFuture(heard);
+                                        });
+        String stalled = group.newcomer();
+
+        try (var _ = reportVersion(stalled, holdsChunks);
+                var peers = new PeerClient(PeerTls.read(group.config(leader).tls()), 1 << 20)) {
+            var _ = beginToAdd(peers, leader, stalled);
+            until(() -> heartbeats.get() >= 3);
+            assertEquals(1, chunks.get());
+        }
+    }
+
+    private boolean hasCheckpoint(String id) throws IOException {
+        try (Stream<Path> groups = Files.list(group.dataFolder(id).resolve("raft"))) {
+            return groups.anyMatch(storage -> Snapshots.newest(storage.resolve("sm")).isPresent());
+        }
+    }
+
     /** A server that passes the leader's version check and never takes its copy. */
-    private PeerServer reportOnlyVersion(String id) throws IOException {
+    private PeerServer reportVersion(String id, Consumer<Routes> others) throws IOException {
         var config = group.config(id);
         var version = new MemberVersion(ClusterVersion.OLDEST, ClusterVersion.CURRENT, true, false);
         return PeerServer.open(
                 config.peers().get(id),
                 PeerTls.read(config.tls()),
                 1 << 20,
-                () -> new Routes(() -> {}).add(Calls.VERSION, _ -> completedFuture(version)));
+                () -> {
+                    var routes = new Routes(() -> {});
+                    others.accept(routes);
+                    return routes.add(Calls.VERSION, _ -> completedFuture(version));
+                });
     }
 
     /** Past the look at who waits there, so that it may be one who never gets its copy. */

@@ -2,6 +2,7 @@ package io.trireme.store.ratis;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -33,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Members that close, come back, lag behind or are alone. */
 @Timeout(120)
@@ -121,6 +123,7 @@ class RestartedMemberIT {
             for (int i = 0; i < 400; i++) {
                 put(other, Bytes.utf8("/" + i % 50), large + i);
             }
+            Path abandoned = abandonedTransfer(group.dataFolder(lagging));
             fsyncs.enable("jdk.FileForce").withoutThreshold();
             fsyncs.start();
             RatisStore again = group.open(lagging);
@@ -134,6 +137,16 @@ class RestartedMemberIT {
             put(again, KEY, "after");
             assertEquals("after", read(other, KEY));
             assertSnapshotSynced(group.dataFolder(lagging), fsyncs);
+            assertFalse(Files.exists(abandoned));
+        }
+    }
+
+    private static Path abandonedTransfer(Path data) throws IOException {
+        try (Stream<Path> paths = Files.walk(data)) {
+            Path checkpoints = paths.filter(path -> path.endsWith("sm")).findFirst().orElseThrow();
+            Path transfer = checkpoints.resolveSibling("tmp").resolve("snapshot-abandoned");
+            Files.writeString(Files.createDirectories(transfer).resolve("000001.sst"), "part");
+            return transfer;
         }
     }
 

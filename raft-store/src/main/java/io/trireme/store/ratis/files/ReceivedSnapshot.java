@@ -5,7 +5,6 @@ import org.apache.ratis.server.storage.RaftStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -17,16 +16,25 @@ public final class ReceivedSnapshot {
     private ReceivedSnapshot() {}
 
     /**
-     * Syncs a file of several chunks as it arrives, so that little is left for {@link #syncAll}.
+     * Syncs a file as it arrives, so that little is left for {@link #syncAll}.
+     *
+     * @param name as in the chunk: relative to the storage's root
      */
-    public static void syncFile(RaftStorage storage, String name) throws IOException {
-        Path file = Path.of(name).getFileName();
-        sync(storage, path -> path.endsWith(file));
+    public static void syncFile(RaftStorage storage, String transferId, String name)
+            throws IOException {
+        var directories = storage.getStorageDir();
+        Path installed = directories.getRoot().toPath().resolve(name);
+        Path relative = directories.getStateMachineDir().toPath().relativize(installed);
+        DataFolder.sync(directory(storage, transferId).resolve(relative));
     }
 
     /** Syncs all received files and their directories; must precede the rename. */
     public static void syncAll(RaftStorage storage) throws IOException {
-        sync(storage, _ -> true);
+        try (Stream<Path> paths = Files.walk(storage.getStorageDir().getTmpDir().toPath())) {
+            for (Path path : paths.toList()) {
+                DataFolder.sync(path);
+            }
+        }
     }
 
     /** Syncs the rename; must precede the acknowledgement. */
@@ -34,11 +42,15 @@ public final class ReceivedSnapshot {
         DataFolder.sync(storage.getStorageDir().getRoot().toPath());
     }
 
-    private static void sync(RaftStorage storage, Predicate<Path> wanted) throws IOException {
-        try (Stream<Path> paths = Files.walk(storage.getStorageDir().getTmpDir().toPath())) {
-            for (Path path : paths.filter(wanted).toList()) {
-                DataFolder.sync(path);
-            }
+    /** Deletes the files of abandoned transfers, which Ratis keeps until the disk is full. */
+    public static void deleteOthers(RaftStorage storage, String transferId) throws IOException {
+        Path kept = directory(storage, transferId);
+        try (Stream<Path> all = Files.list(storage.getStorageDir().getTmpDir().toPath())) {
+            all.filter(path -> !path.equals(kept)).toList().forEach(DataFolder::deleteTree);
         }
+    }
+
+    private static Path directory(RaftStorage storage, String transferId) {
+        return storage.getStorageDir().getTmpDir().toPath().resolve("snapshot-" + transferId);
     }
 }

@@ -1,13 +1,13 @@
 package io.trireme.store.ratis.leader;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.trireme.store.Bytes;
 import io.trireme.store.core.EntryCodec;
 import io.trireme.store.core.Invariant;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.transport.Deadlines;
+import io.trireme.store.ratis.transport.OnDemandThread;
 
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -28,8 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -42,8 +40,6 @@ import java.util.function.LongSupplier;
  * <p>On a member that does not lead, Ratis refuses them at once.
  */
 public final class GroupCommit {
-    private static final long IDLE_SECONDS = 10;
-
     private final RaftGroupId group;
     private final ClientId client = ClientId.randomId();
     private final Executor sender;
@@ -97,13 +93,7 @@ public final class GroupCommit {
      * timers must not; and it stops the member if that thread is interrupted, as a caller's may be.
      */
     private static Executor ownThread() {
-        return new ThreadPoolExecutor(
-                0,
-                1,
-                IDLE_SECONDS,
-                SECONDS,
-                new LinkedBlockingQueue<>(),
-                Thread.ofPlatform().daemon().name("store-group").factory());
+        return OnDemandThread.named("store-group");
     }
 
     /** Whether an answer says that there was no room to wait, and the entry is in no log. */

@@ -3,7 +3,6 @@ package io.trireme.store.ratis.rpc;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.trireme.store.Bytes;
-import io.trireme.store.ratis.files.ReceivedSnapshot;
 import io.trireme.store.ratis.leader.DivisionStandings;
 import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.transport.Calls;
@@ -12,10 +11,8 @@ import io.trireme.store.ratis.transport.Routes;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -26,7 +23,6 @@ import org.apache.ratis.protocol.GroupListRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
 
@@ -39,14 +35,16 @@ import java.util.concurrent.CompletableFuture;
 final class ServedCalls {
     private final RaftServer server;
     private final AppendGuard guard;
+    private final SnapshotReceiver snapshots;
     private final RpcParts parts;
 
     /** Who has spoken as a leader on this connection; null if nobody has. */
     private ByteString leader;
 
-    ServedCalls(RaftServer server, AppendGuard guard, RpcParts parts) {
+    ServedCalls(RaftServer server, AppendGuard guard, SnapshotReceiver snapshots, RpcParts parts) {
         this.server = server;
         this.guard = guard;
+        this.snapshots = snapshots;
         this.parts = parts;
     }
 
@@ -95,26 +93,7 @@ final class ServedCalls {
     private CompletableFuture<InstallSnapshotReplyProto> installSnapshot(
             InstallSnapshotRequestProto chunk) throws IOException {
         requireAddressee(chunk.getServerRequest());
-        InstallSnapshotReplyProto reply = guard.installSnapshot(chunk);
-        if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
-            parts.history().contact(Duration.ZERO);
-        }
-        RaftStorage storage =
-                server.getDivision(
-                                ProtoUtils.toRaftGroupId(chunk.getServerRequest().getRaftGroupId()))
-                        .getRaftStorage();
-        // A leader repeats a transfer whose last sync failed, and hears "already installed".
-        if (chunk.getSnapshotChunk().getDone()
-                || reply.getResult() == InstallSnapshotResult.ALREADY_INSTALLED) {
-            ReceivedSnapshot.syncRename(storage);
-        } else if (reply.getResult() == InstallSnapshotResult.SUCCESS) {
-            for (FileChunkProto part : chunk.getSnapshotChunk().getFileChunksList()) {
-                if (!part.getDone() || part.getOffset() > 0) {
-                    ReceivedSnapshot.syncFile(storage, part.getFilename());
-                }
-            }
-        }
-        return completedFuture(reply);
+        return completedFuture(snapshots.receive(chunk));
     }
 
     private CompletableFuture<Bytes> standing(RaftRpcRequestProto request) throws IOException {

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.rpc.AppendSchedule.Send;
+import io.trireme.store.ratis.statemachine.StoreStateMachine;
 import io.trireme.store.ratis.transport.Calls;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -33,7 +34,9 @@ import java.util.concurrent.Semaphore;
 
 /**
  * Brings a leader's log to one follower, as {@link AppendSchedule} says. Its own thread sends;
- * answers are taken in by the thread that read them, which wakes it only if more is to be sent.
+ * answers are taken in by the thread that read them, which wakes it only if more is to be sent. A
+ * snapshot takes the place of one message with entries and has a thread of its own, so heartbeats
+ * go on beside it.
  *
  * <p>The follower's next index moves with answers alone, so a failure leaves nothing to undo.
  */
@@ -44,8 +47,10 @@ final class StoreLogAppender extends LogAppenderBase {
     /** For what a follower writes to its disk; entries are given up sooner if a heartbeat fails. */
     private static final Duration WRITE_LIMIT = Duration.ofSeconds(30);
 
+    private static final Duration CHECKPOINT_LIMIT = Duration.ofSeconds(10);
+
     private final RpcParts parts;
-    private final long term;
+    private final SnapshotTransfer transfer;
     private final Semaphore wakeups = new Semaphore(0);
 
     /** Its monitor also guards changes of the follower's next index. */
@@ -75,7 +80,9 @@ final class StoreLogAppender extends LogAppenderBase {
             RpcParts parts) {
         super(division, leader, follower);
         this.parts = parts;
-        this.term = division.getInfo().getCurrentTerm();
+        this.transfer =
+                new SnapshotTransfer(
+                        this, division.getInfo().getCurrentTerm(), parts.peers(), WRITE_LIMIT);
         this.schedule =
                 new AppendSchedule(
                         parts.config().timeouts().electionTimeoutMin().toNanos()
@@ -106,22 +113,28 @@ final class StoreLogAppender extends LogAppenderBase {
 
     private void send(Send kind) {
         try {
-            SnapshotInfo snapshot = kind == Send.ENTRIES ? shouldInstallSnapshot() : null;
-            if (snapshot == null) {
-                append(kind);
+            if (kind == Send.ENTRIES && shouldInstallSnapshot() != null) {
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("store-snapshot-to-" + getFollowerId())
+                        .start(this::install);
             } else {
-                install(snapshot);
+                append(kind);
             }
         } catch (IOException | RuntimeException e) {
             // Ratis would make another appender, and take its follower for a new member.
-            if (isRunning()) {
-                LOG.atWarn()
-                        .addKeyValue("peer", getFollowerId())
-                        .addKeyValue("reason", e)
-                        .log("failed to send entries or a snapshot; retrying");
-            }
-            failed(kind, e);
+            notSent(kind, e);
         }
+    }
+
+    private void notSent(Send kind, Throwable cause) {
+        if (isRunning()) {
+            LOG.atWarn()
+                    .addKeyValue("peer", getFollowerId())
+                    .addKeyValue("reason", cause)
+                    .log("failed to send entries or a snapshot; retrying");
+        }
+        failed(kind, cause);
     }
 
     private void append(Send kind) throws IOException {
@@ -167,15 +180,24 @@ final class StoreLogAppender extends LogAppenderBase {
                         getFollower(), entries, previous, CallId.getAndIncrement());
     }
 
-    private void install(SnapshotInfo snapshot) throws IOException {
-        var snapshots = (Snapshots) getServer().getStateMachine().getStateMachineStorage();
-        try (var _ = snapshots.retain(snapshot.getTermIndex())) {
-            new SnapshotTransfer(this, term, parts.peers(), WRITE_LIMIT).send(snapshot);
-        }
-        synchronized (schedule) {
-            getFollower().setSnapshotIndex(snapshot.getIndex());
-            getFollower().setAttemptedToInstallSnapshot();
-            schedule.accepted(Send.ENTRIES);
+    /** Ends at the next chunk when this appender stops. */
+    private void install() {
+        try {
+            var machine = (StoreStateMachine) getServer().getStateMachine();
+            SnapshotInfo snapshot = machine.recentSnapshot(CHECKPOINT_LIMIT);
+            var snapshots = (Snapshots) machine.getStateMachineStorage();
+            try (var _ = snapshots.retain(snapshot.getTermIndex())) {
+                transfer.send(snapshot);
+            }
+            synchronized (schedule) {
+                getFollower().setSnapshotIndex(snapshot.getIndex());
+                getFollower().setAttemptedToInstallSnapshot();
+                schedule.accepted(Send.ENTRIES);
+            }
+            wakeups.release();
+        } catch (IOException | RuntimeException | Error e) {
+            // An error too: the follower would otherwise never get entries again.
+            notSent(Send.ENTRIES, e);
         }
     }
 
@@ -206,6 +228,7 @@ final class StoreLogAppender extends LogAppenderBase {
             }
         }
         if (sent.kind() == Send.HEARTBEAT) {
+            transfer.heartbeatAnswered();
             parts.metrics()
                     .heartbeatAnswered(
                             getFollowerId().toString(),
@@ -264,6 +287,9 @@ final class StoreLogAppender extends LogAppenderBase {
         }
         // After a partition TCP would send them again only much later than a new connection does.
         lastEntries.cancel(false);
+        if (kind == Send.HEARTBEAT) {
+            transfer.heartbeatFailed();
+        }
         wakeups.release();
     }
 

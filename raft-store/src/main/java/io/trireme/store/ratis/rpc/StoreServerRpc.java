@@ -56,13 +56,14 @@ final class StoreServerRpc implements RaftServerRpc {
     @Override
     public void start() {
         var guard = new AppendGuard(server, limit.toMillis());
+        var snapshots = new SnapshotReceiver(new SnapshotTarget(server, guard, parts.history()));
         try {
             listener =
                     PeerServer.open(
                             getInetSocketAddress(),
                             parts.tls(),
                             PeerProtocol.messageBytesMax(parts.config().limits()),
-                            () -> new ServedCalls(server, guard, parts).routes());
+                            () -> new ServedCalls(server, guard, snapshots, parts).routes());
         } catch (IOException e) {
             throw StartFailure.cannotListen(parts.config(), e);
         }

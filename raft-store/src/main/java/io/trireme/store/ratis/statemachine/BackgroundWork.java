@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -48,8 +49,9 @@ final class BackgroundWork implements AutoCloseable {
     private final ExecutorService thread;
     private final Consumer<Throwable> onFault;
 
-    /** From when a checkpoint is asked for until it is made. */
-    private final AtomicBoolean checkpointing = new AtomicBoolean();
+    /** Incomplete from when a checkpoint is asked for until it is made. */
+    private volatile CompletableFuture<Void> checkpointing =
+            CompletableFuture.completedFuture(null);
 
     /** From when a deletion is asked for until it begins: one that runs may miss a new floor. */
     private final AtomicBoolean deletionAsked = new AtomicBoolean();
@@ -101,20 +103,43 @@ final class BackgroundWork implements AutoCloseable {
      * @return the index of the last one made, or {@link RaftLog#INVALID_LOG_INDEX}
      */
     long checkpointIfDue() {
+        long made = latestIndex();
+        if (trigger.isDue(state.applied().value() - made)) {
+            askForCheckpoint();
+        }
+        return made;
+    }
+
+    /**
+     * Asks for a checkpoint unless the last one is recent.
+     *
+     * @return completes when none is on its way; possibly never if the member stops
+     */
+    CompletableFuture<Void> checkpointIfStale() {
+        if (trigger.isStale(state.applied().value() - latestIndex())) {
+            askForCheckpoint();
+        }
+        return checkpointing.copy();
+    }
+
+    private long latestIndex() {
         SnapshotInfo latest = snapshots.getLatestSnapshot();
-        long made = latest == null ? RaftLog.INVALID_LOG_INDEX : latest.getIndex();
-        if (trigger.isDue(state.applied().value() - made)
-                && checkpointing.compareAndSet(false, true)) {
+        return latest == null ? RaftLog.INVALID_LOG_INDEX : latest.getIndex();
+    }
+
+    private synchronized void askForCheckpoint() {
+        if (checkpointing.isDone()) {
+            var asked = new CompletableFuture<Void>();
+            checkpointing = asked;
             run(
                     () -> {
                         try {
                             checkpoint();
                         } finally {
-                            checkpointing.set(false);
+                            asked.complete(null);
                         }
                     });
         }
-        return made;
     }
 
     /**
@@ -156,7 +181,7 @@ final class BackgroundWork implements AutoCloseable {
     private void deleteInSteps() {
         var pace = new Pace(STEP_REST);
         while (!thread.isShutdown()) {
-            if (checkpointing.get()) {
+            if (!checkpointing.isDone()) {
                 deleteCompacted();
                 return;
             }

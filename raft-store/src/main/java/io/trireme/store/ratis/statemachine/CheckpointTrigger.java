@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * log, or so many bytes, since an entry may hold one write or what a thousand clients wrote.
  */
 final class CheckpointTrigger {
+    private static final int STALE_FRACTION = 10;
+
     private final long entriesMax;
     private final long bytesMax;
     private final AtomicLong logged = new AtomicLong();
@@ -29,6 +31,12 @@ final class CheckpointTrigger {
      */
     boolean isDue(long entries) {
         return entries >= entriesMax || logged.get() - covered >= bytesMax;
+    }
+
+    /** Whether a member that installs the last checkpoint would have much of the log to replay. */
+    boolean isStale(long entries) {
+        return entries * STALE_FRACTION >= entriesMax
+                || (logged.get() - covered) * STALE_FRACTION >= bytesMax;
     }
 
     /** Where the log is, for {@link #made} when a checkpoint of now is made. */

@@ -43,10 +43,12 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -281,6 +283,20 @@ public final class StoreStateMachine extends BaseStateMachine {
     @Override
     public long takeSnapshot() {
         return background.checkpointIfDue();
+    }
+
+    /**
+     * The checkpoint to send to another member. A stale one is replaced first, because files are
+     * copied much faster than a new process replays the log.
+     *
+     * @param limit after this long the stale one is returned
+     */
+    public SnapshotInfo recentSnapshot(Duration limit) {
+        background
+                .checkpointIfStale()
+                .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
+        return snapshots.getLatestSnapshot();
     }
 
     /** Takes a checkpoint and deletes all earlier ones; false if one of those is being sent. */

@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 import javax.net.ssl.SSLSocket;
@@ -37,6 +38,7 @@ final class Connection implements AutoCloseable {
 
     private final Socket socket;
     private final int bodyBytesMax;
+    private final Executor longWrites = OnDemandThread.named("store-peer-write");
     private SSLSocket secure;
 
     /** A body up to this size fits into the socket's empty buffer with room to spare. */
@@ -116,13 +118,13 @@ final class Connection implements AutoCloseable {
         if (frame.body().sizeBytes() <= shortBytesMax) {
             write(frame);
         } else {
-            Thread.ofPlatform().daemon().name("store-peer-write").start(() -> write(frame));
+            longWrites.execute(() -> write(frame));
         }
     }
 
     private void write(Frame frame) {
         try {
-            secure.getOutputStream().write(frame.encode());
+            frame.write(secure.getOutputStream());
         } catch (IOException e) {
             LOG.atDebug().addKeyValue("peer", this).setCause(e).log("a message was not sent");
             close();

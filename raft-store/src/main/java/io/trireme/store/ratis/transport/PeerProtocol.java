@@ -12,7 +12,11 @@ import java.util.UUID;
 public final class PeerProtocol {
     private static final int MEBI = 1 << 20;
 
-    public static final int SNAPSHOT_CHUNK_BYTES = 2 * MEBI;
+    /** Under half of a server's G1 region, so that a chunk is not a humongous object. */
+    public static final int SNAPSHOT_CHUNK_BYTES = MEBI;
+
+    /** The largest chunk that any release sends. */
+    private static final int SNAPSHOT_CHUNK_BYTES_MAX = 2 * MEBI;
 
     private PeerProtocol() {}
 
@@ -27,6 +31,6 @@ public final class PeerProtocol {
 
     /** The largest message: an entry or a snapshot chunk, and its envelope. */
     public static int messageBytesMax(StoreLimits limits) {
-        return Math.max(limits.entryBytesMax(), SNAPSHOT_CHUNK_BYTES) + MEBI;
+        return Math.max(limits.entryBytesMax(), SNAPSHOT_CHUNK_BYTES_MAX) + MEBI;
     }
 }

@@ -2,6 +2,7 @@ package io.trireme.store.ratis.rpc;
 
 import static io.trireme.store.ratis.Fakes.fake;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -36,6 +37,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 
 /** The leader of term 7 sends chunks to a follower on loopback that takes all. */
@@ -45,6 +50,8 @@ final class SnapshotTransferTest {
     private static final Object NOTHING = new Object();
 
     private final List<Long> receivedTerms = new CopyOnWriteArrayList<>();
+    private final AtomicInteger chunksRead = new AtomicInteger();
+    private volatile CompletableFuture<Void> responding = CompletableFuture.completedFuture(null);
     private int port;
     private PeerServer follower;
     private PeerClient peers;
@@ -89,16 +96,83 @@ final class SnapshotTransferTest {
         assertEquals(List.of(), receivedTerms);
     }
 
+    @Test
+    void oneChunkIsReadAheadAndNoMore() throws Exception {
+        responding = new CompletableFuture<>();
+        Future<?> sending = sendUntilHeld(transfer(true, 7, 7, 7, 7));
+
+        assertEquals(2, chunksRead.get());
+        assertEquals(1, receivedTerms.size());
+        responding.complete(null);
+        sending.get();
+        assertEquals(4, receivedTerms.size());
+    }
+
+    @Test
+    void aChunkIsGivenUpWhenHeartbeatsPassAgainAndItDoesNot() {
+        responding = new CompletableFuture<>();
+        SnapshotTransfer transfer = transfer(true, 7, 7);
+        Future<?> sending = sendUntilHeld(transfer);
+
+        transfer.heartbeatFailed();
+        answerHeartbeats(transfer, SnapshotTransfer.HEARTBEATS_UNTIL_LOST);
+
+        assertEquals(
+                "a snapshot chunk was lost with its connection",
+                assertThrows(ExecutionException.class, sending::get).getCause().getMessage());
+    }
+
+    @Test
+    void aFollowerThatIsSlowOrPausedKeepsItsTransfer() throws Exception {
+        responding = new CompletableFuture<>();
+        SnapshotTransfer transfer = transfer(true, 7, 7);
+        Future<?> sending = sendUntilHeld(transfer);
+
+        answerHeartbeats(transfer, 2 * SnapshotTransfer.HEARTBEATS_UNTIL_LOST);
+        transfer.heartbeatFailed();
+        answerHeartbeats(transfer, SnapshotTransfer.HEARTBEATS_UNTIL_LOST - 1);
+        responding.complete(null);
+
+        sending.get();
+        assertEquals(2, receivedTerms.size());
+    }
+
+    private static void answerHeartbeats(SnapshotTransfer transfer, int count) {
+        for (int i = 0; i < count; i++) {
+            transfer.heartbeatAnswered();
+        }
+    }
+
+    /** Returns when the follower holds the first chunk and the second is read. */
+    private Future<?> sendUntilHeld(SnapshotTransfer transfer) {
+        var sending =
+                new FutureTask<Void>(
+                        () -> {
+                            transfer.send(fake(SnapshotInfo.class, Map.of()));
+                            return null;
+                        });
+        Thread.ofVirtual().start(sending);
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> !receivedTerms.isEmpty() && chunksRead.get() > 1);
+        return sending;
+    }
+
     private CompletableFuture<InstallSnapshotReplyProto> take(InstallSnapshotRequestProto chunk) {
         receivedTerms.add(chunk.getLeaderTerm());
-        return CompletableFuture.completedFuture(
-                InstallSnapshotReplyProto.newBuilder()
-                        .setResult(InstallSnapshotResult.SUCCESS)
-                        .build());
+        return responding.thenApply(
+                _ ->
+                        InstallSnapshotReplyProto.newBuilder()
+                                .setResult(InstallSnapshotResult.SUCCESS)
+                                .build());
     }
 
     private void send(boolean leads, long... termsOfChunks) throws IOException {
-        var chunks = LongStream.of(termsOfChunks).mapToObj(SnapshotTransferTest::chunk).toList();
+        transfer(leads, termsOfChunks).send(fake(SnapshotInfo.class, Map.of()));
+    }
+
+    private SnapshotTransfer transfer(boolean leads, long... termsOfChunks) {
+        Iterable<InstallSnapshotRequestProto> chunks =
+                () -> LongStream.of(termsOfChunks).mapToObj(this::read).iterator();
         var peer = RaftPeer.newBuilder().setId("b").setAddress("127.0.0.1:" + port).build();
         var info =
                 fake(
@@ -114,11 +188,11 @@ final class SnapshotTransferTest {
                                 "isRunning", leads,
                                 "getFollower", info,
                                 "newInstallSnapshotRequests", chunks));
-        new SnapshotTransfer(appender, 7, peers, Duration.ofSeconds(30))
-                .send(fake(SnapshotInfo.class, Map.of()));
+        return new SnapshotTransfer(appender, 7, peers, Duration.ofSeconds(30));
     }
 
-    private static InstallSnapshotRequestProto chunk(long term) {
+    private InstallSnapshotRequestProto read(long term) {
+        chunksRead.incrementAndGet();
         return InstallSnapshotRequestProto.newBuilder().setLeaderTerm(term).build();
     }
 }

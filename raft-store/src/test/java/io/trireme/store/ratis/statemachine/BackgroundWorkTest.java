@@ -1,6 +1,7 @@
 package io.trireme.store.ratis.statemachine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -81,6 +82,18 @@ class BackgroundWorkTest {
         long last = state.applied().value();
         assertEquals(last, background.checkpointIfDue());
         assertEquals(last, Snapshots.newestIndex(checkpoints));
+        assertEquals(0, tasks.waiting.size());
+    }
+
+    @Test
+    void aStaleCheckpointIsReplacedBeforeItIsDueAndARecentOneIsNot() {
+        put(1);
+        var made = background.checkpointIfStale();
+        assertFalse(made.isDone());
+        tasks.runNext();
+        assertTrue(made.isDone());
+        assertEquals(state.applied().value(), Snapshots.newestIndex(checkpoints));
+        assertTrue(background.checkpointIfStale().isDone());
         assertEquals(0, tasks.waiting.size());
     }
 

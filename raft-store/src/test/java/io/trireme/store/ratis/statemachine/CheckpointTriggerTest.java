@@ -19,6 +19,15 @@ class CheckpointTriggerTest {
     }
 
     @Test
+    void aCheckpointIsStaleAfterATenthOfEitherLimit() {
+        trigger.logged(99);
+        assertFalse(trigger.isStale(0));
+        assertTrue(trigger.isStale(1));
+        trigger.logged(1);
+        assertTrue(trigger.isStale(0));
+    }
+
+    @Test
     void orSoManyBytesSinceTheLast() {
         trigger.logged(999);
         assertFalse(trigger.isDue(1));

@@ -248,7 +248,7 @@ final class PeerTransportTest {
     @Test
     void aPeerThatReadsNothingHoldsUpNobodyWhoAnswersIt() throws Exception {
         try (SSLSocket deaf = tls.handshakeAsClient(connect(), "127.0.0.1")) {
-            deaf.getOutputStream().write(new Frame(HOLD.kind(), HELLO).encode());
+            new Frame(HOLD.kind(), HELLO).write(deaf.getOutputStream());
 
             assertTimeoutPreemptively(
                     LONG, () -> held.take().complete(Bytes.wrap(new byte[8 * BYTES_MAX])));
@@ -266,8 +266,8 @@ final class PeerTransportTest {
     @Test
     void aSecondCallBeforeTheAnswerEndsTheConnection() throws Exception {
         try (SSLSocket hasty = tls.handshakeAsClient(connect(), "127.0.0.1")) {
-            hasty.getOutputStream().write(new Frame(HOLD.kind(), HELLO).encode());
-            hasty.getOutputStream().write(new Frame(HOLD.kind(), HELLO).encode());
+            new Frame(HOLD.kind(), HELLO).write(hasty.getOutputStream());
+            new Frame(HOLD.kind(), HELLO).write(hasty.getOutputStream());
 
             await().until(() -> ended.get() == 1);
             assertEquals(1, held.size());
