@@ -33,8 +33,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 
 /**
- * Brings a leader's log to one follower, as {@link AppendSchedule} says. Its own thread sends;
- * answers are taken in by the thread that read them, which wakes it only if more is to be sent. A
+ * Brings a leader's log to one follower, as {@link AppendSchedule} says. While the follower keeps
+ * up, the thread that makes a message due sends it, and the thread that reads a response processes
+ * it. The appender's own thread sends the rest: timed heartbeats, retries and old entries. A
  * snapshot takes the place of one message with entries and has a thread of its own, so heartbeats
  * go on beside it.
  *
@@ -48,6 +49,9 @@ final class StoreLogAppender extends LogAppenderBase {
     private static final Duration WRITE_LIMIT = Duration.ofSeconds(30);
 
     private static final Duration CHECKPOINT_LIMIT = Duration.ofSeconds(10);
+
+    /** So many of the newest entries are in the log's cache, whatever their size. */
+    private static final int CACHED_ENTRIES = 2;
 
     private final RpcParts parts;
     private final SnapshotTransfer transfer;
@@ -94,21 +98,29 @@ final class StoreLogAppender extends LogAppenderBase {
     public void run() throws InterruptedException {
         while (isRunning()) {
             wakeups.drainPermits();
-            long logEnd = getRaftLog().getNextIndex();
             long now = System.nanoTime();
-            Optional<Send> due;
-            long restNanos;
-            synchronized (schedule) {
-                due = schedule.due(getFollower().getNextIndex() < logEnd, now);
-                due.ifPresent(kind -> schedule.sent(kind, now));
-                restNanos = schedule.restNanos(now);
-            }
-            if (due.isPresent()) {
-                send(due.get());
-            } else if (!wakeups.tryAcquire(restNanos, NANOSECONDS)) {
+            if (!sendDue(getRaftLog().getNextIndex(), now)
+                    && !wakeups.tryAcquire(restNanos(now), NANOSECONDS)) {
                 getLeaderState().checkHealth(getFollower());
             }
         }
+    }
+
+    private long restNanos(long now) {
+        synchronized (schedule) {
+            return schedule.restNanos(now);
+        }
+    }
+
+    /** Any thread may call this: the schedule gives each message to one of them. */
+    private boolean sendDue(long logEnd, long now) {
+        Optional<Send> due;
+        synchronized (schedule) {
+            due = schedule.due(getFollower().getNextIndex() < logEnd, now);
+            due.ifPresent(kind -> schedule.sent(kind, now));
+        }
+        due.ifPresent(this::send);
+        return due.isPresent();
     }
 
     private void send(Send kind) {
@@ -121,8 +133,9 @@ final class StoreLogAppender extends LogAppenderBase {
             } else {
                 append(kind);
             }
-        } catch (IOException | RuntimeException e) {
-            // Ratis would make another appender, and take its follower for a new member.
+        } catch (IOException | RuntimeException | Error e) {
+            // Ratis would make another appender, and take its follower for a new member. On another
+            // thread, the message would count as under way for ever.
             notSent(kind, e);
         }
     }
@@ -310,6 +323,10 @@ final class StoreLogAppender extends LogAppenderBase {
     @Override
     public void notifyLogAppender() {
         long logEnd = getRaftLog().getNextIndex();
+        if (keepsUp(logEnd) && maySendOnThisThread()) {
+            sendDue(logEnd, System.nanoTime());
+            return;
+        }
         boolean due;
         synchronized (schedule) {
             due =
@@ -319,6 +336,22 @@ final class StoreLogAppender extends LogAppenderBase {
         if (due) {
             wakeups.release();
         }
+    }
+
+    /**
+     * Whether a message can be sent without blocking. Older entries may need the disk, and the
+     * response of a new member, which the sending thread may get to process, needs the monitor.
+     */
+    private boolean keepsUp(long logEnd) {
+        FollowerInfo follower = getFollower();
+        return follower.getMatchIndex() + CACHED_ENTRIES >= logEnd - 1
+                && follower.getNextIndex() > follower.getMatchIndex()
+                && !getLeaderState().isFollowerBootstrapping(follower);
+    }
+
+    /** Votes wait for the member's monitor, and an interrupt closes a virtual thread's socket. */
+    private boolean maySendOnThisThread() {
+        return !Thread.holdsLock(getServer()) && !Thread.currentThread().isVirtual();
     }
 
     @Override
