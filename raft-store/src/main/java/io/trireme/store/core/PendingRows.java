@@ -3,9 +3,11 @@ package io.trireme.store.core;
 import io.trireme.store.Bytes;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,6 +20,7 @@ public final class PendingRows implements RowView {
     private static final int ROW_OVERHEAD_BYTES = 128;
 
     private static final long FOUND_BYTES_MAX = 32L << 20;
+    private static final int EMPTY_RANGES_MAX = 256;
 
     private RowView base;
     private TreeMap<Bytes, Optional<Bytes>> changes = new TreeMap<>();
@@ -30,6 +33,14 @@ public final class PendingRows implements RowView {
     private final HashMap<Bytes, Optional<Bytes>> found = new HashMap<>();
 
     private long foundBytes;
+
+    /**
+     * Ranges without rows in the base. Every create of an entry compares its namespace's quotas,
+     * and most namespaces have none.
+     */
+    private final Set<Range> emptyInBase = new HashSet<>();
+
+    private record Range(Bytes from, Bytes to) {}
 
     /** Does not own the base: who opened it closes it. */
     public PendingRows(RowView base) {
@@ -71,6 +82,7 @@ public final class PendingRows implements RowView {
         changedBytes = 0;
         found.clear();
         foundBytes = 0;
+        emptyInBase.clear();
     }
 
     /** Row to new value, or to nothing where the row is deleted. */
@@ -103,7 +115,15 @@ public final class PendingRows implements RowView {
 
     @Override
     public RowCursor scan(Bytes from, Bytes to) {
-        return new MergedCursor(base.scan(from, to), changes.subMap(from, to));
+        var range = new Range(from, to);
+        if (emptyInBase.contains(range)) {
+            return new MergedCursor(null, changes.subMap(from, to));
+        }
+        var cursor = new MergedCursor(base.scan(from, to), changes.subMap(from, to));
+        if (!cursor.baseReady && emptyInBase.size() < EMPTY_RANGES_MAX) {
+            emptyInBase.add(range);
+        }
+        return cursor;
     }
 
     @Override
@@ -111,7 +131,9 @@ public final class PendingRows implements RowView {
 
     /** Both sides in row order; at an equal row the change hides the base. */
     private static final class MergedCursor implements RowCursor {
+        /** Null if the base has no rows in the range. */
         private final RowCursor base;
+
         private final Iterator<Map.Entry<Bytes, Optional<Bytes>>> changes;
         private boolean baseReady;
         private Map.Entry<Bytes, Optional<Bytes>> change;
@@ -121,7 +143,7 @@ public final class PendingRows implements RowView {
         MergedCursor(RowCursor base, SortedMap<Bytes, Optional<Bytes>> changes) {
             this.base = base;
             this.changes = changes.entrySet().iterator();
-            this.baseReady = base.next();
+            this.baseReady = base != null && base.next();
             stepChange();
         }
 
@@ -172,7 +194,9 @@ public final class PendingRows implements RowView {
 
         @Override
         public void close() {
-            base.close();
+            if (base != null) {
+                base.close();
+            }
         }
     }
 }
