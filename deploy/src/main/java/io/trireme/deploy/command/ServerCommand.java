@@ -9,6 +9,7 @@ import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.memory.IdleMemory;
 import io.trireme.deploy.pki.CertificateCheck;
 import io.trireme.deploy.pki.RequestSigner;
 import io.trireme.deploy.virtualip.ApiVirtualIp;
@@ -109,6 +110,7 @@ public final class ServerCommand implements Callable<Integer> {
         // A member whose state is in doubt must not answer another request.
         var _ = controlPlane.fault().thenAccept(this::end);
         HeapWatch.start();
+        IdleMemory.start();
         Foreground.run(controlPlane);
         return 0;
     }

@@ -1,0 +1,34 @@
+package io.trireme.deploy.memory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+final class ReleaseScheduleTest {
+    /** Each {@code B} is a busy interval and each dot a quiet one; {@code R} is a release. */
+    private static String releases(String work) {
+        var schedule = new ReleaseSchedule();
+        var releases = new StringBuilder();
+        long allocated = 0;
+        for (int i = 0; i < work.length(); i++) {
+            allocated += ReleaseSchedule.QUIET_BYTES_MAX + (work.charAt(i) == 'B' ? 1 : 0);
+            releases.append(schedule.next(allocated) ? 'R' : '-');
+        }
+        return releases.toString();
+    }
+
+    @Test
+    void releasesOnceAfterEachBurst() {
+        assertEquals("----RRR--------RRR--", releases("BB..........B......."));
+    }
+
+    @Test
+    void shortPausesReleaseNothing() {
+        assertEquals("---------", releases("B..B..B.."));
+    }
+
+    @Test
+    void workEndsARelease() {
+        assertEquals("---R--", releases("B...BB"));
+    }
+}
