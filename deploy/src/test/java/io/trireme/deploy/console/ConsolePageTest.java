@@ -35,6 +35,16 @@ final class ConsolePageTest {
     }
 
     @Test
+    void thePageNamesEveryScriptSoThatAllLoadAtOnce() throws IOException {
+        String html = Files.readString(FILES.resolve("index.html"));
+        try (var scripts = Files.newDirectoryStream(FILES, "*.js")) {
+            for (Path script : scripts) {
+                assertTrue(html.contains("\"" + script.getFileName() + '"'), script::toString);
+            }
+        }
+    }
+
+    @Test
     void nothingElseOfTheClassPathIsServed() {
         for (String name :
                 List.of("ConsolePage.class", "../trireme-openapi.json", "/logback.xml", "no.js")) {
