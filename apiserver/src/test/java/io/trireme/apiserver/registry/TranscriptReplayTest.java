@@ -21,8 +21,8 @@ import java.util.List;
  * The recordings are outside the repository (see docs/testing.md); without them it is skipped. What
  * differs is listed with its reason in {@code known-differences/}; {@code -Dreplay.show=crud} (or
  * {@code all}) prints the differences, {@code -Dgolden.rewrite} takes out of the lists what became
- * equal and writes docs/conformance.md anew. One topic goes over a socket, the others do with
- * {@code -Dreplay.wire}.
+ * equal and rewrites docs/conformance.md. One topic goes over a socket, the others do with {@code
+ * -Dreplay.wire}.
  */
 final class TranscriptReplayTest {
     /** Most of it is about HTTP. */

@@ -18,7 +18,7 @@ import java.util.Optional;
  * connection to its store member ended and the port refuses the next one: its machine answers, and
  * says that nobody listens. A refusal by itself proves nothing, as a firewall refuses too, and
  * would have two servers take the role from each other for ever. A process of this server's own
- * name has ended for certain: its data folder, which only one can lock, is ours. A {@link
+ * name has ended for certain: its data directory, which only one can lock, is ours. A {@link
  * SilenceWatch} detects a leader that may be alive but does not respond.
  */
 final class OtherServers implements Rivals {
