@@ -23,6 +23,7 @@ import io.trireme.deploy.command.SetAddressCommand;
 import io.trireme.deploy.command.StatusCommand;
 import io.trireme.deploy.command.StoreCommand;
 import io.trireme.deploy.command.TokenCommand;
+import io.trireme.deploy.command.TrainingLoadCommand;
 import io.trireme.deploy.command.UpCommand;
 import io.trireme.deploy.command.UpgradeCommand;
 import io.trireme.deploy.config.ConfigException;
@@ -69,6 +70,7 @@ import java.nio.file.Path;
             BalancerCommand.class,
             HaproxyCommand.class,
             RelayCommand.class,
+            TrainingLoadCommand.class,
             CommandLine.HelpCommand.class
         },
         footer = {

@@ -1,0 +1,48 @@
+package io.trireme.deploy.command;
+
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.deploy.cluster.ApiAccess;
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.training.TrainingLoad;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** Runs {@link TrainingLoad} against a local cluster. */
+@Command(
+        name = "training-load",
+        description = "Loads a throw-away local cluster; the build runs it for the AOT caches.",
+        hidden = true,
+        mixinStandardHelpOptions = true)
+public final class TrainingLoadCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private ClusterOptions options;
+
+    @Option(names = "--seconds", required = true, paramLabel = "N", description = "how long")
+    private int seconds;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        var cluster = LocalCluster.require(options.place());
+        var access = ApiAccess.of(cluster.layout().balancer(), cluster.admin());
+        var config = HttpTransportConfig.of(List.of(access.server()), access.tls());
+        try (var transport = new HttpTransport(config)) {
+            var totals = TrainingLoad.run(transport, Duration.ofSeconds(seconds));
+            spec.commandLine()
+                    .getOut()
+                    .printf(
+                            "%d requests, %d watch events%n",
+                            totals.requests(), totals.watchEvents());
+        }
+        return 0;
+    }
+}
