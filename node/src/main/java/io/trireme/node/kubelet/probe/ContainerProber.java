@@ -141,7 +141,7 @@ public final class ContainerProber implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        tasks.close();
+        tasks.cancel();
         parts.checks().metrics().remove(target.containerId());
     }
 }

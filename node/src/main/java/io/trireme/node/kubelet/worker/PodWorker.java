@@ -226,7 +226,7 @@ final class PodWorker {
         report(situation, info.get(), resizePending, gone);
         observed = true;
         if (situation.terminated()) {
-            tasks.close();
+            tasks.cancel();
             return cleanup.run(situation, gone);
         }
         if (inputChanged.getAndSet(false)) {
