@@ -5,9 +5,32 @@ package io.trireme.api.codec;
  * line ends.
  */
 final class GoBase64 {
+    /** A table, because comparisons would be mispredicted for most digits of a large Secret. */
+    private static final boolean[] DIGITS = new boolean[128];
+
+    static {
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
+                .chars()
+                .forEach(digit -> DIGITS[digit] = true);
+    }
+
     private GoBase64() {}
 
     static String canonical(String text) {
+        return isCanonical(text) ? text : rebuilt(text);
+    }
+
+    private static boolean isCanonical(String text) {
+        int end = text.length() - (text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0);
+        for (int i = 0; i < end; i++) {
+            if (!isDigit(text.charAt(i))) {
+                return false;
+            }
+        }
+        return text.length() % 4 == 0;
+    }
+
+    private static String rebuilt(String text) {
         StringBuilder digits = new StringBuilder(text.length());
         int padding = 0;
         int paddingAt = -1;
@@ -37,11 +60,7 @@ final class GoBase64 {
     }
 
     private static boolean isDigit(char c) {
-        return (c >= 'A' && c <= 'Z')
-                || (c >= 'a' && c <= 'z')
-                || (c >= '0' && c <= '9')
-                || c == '+'
-                || c == '/';
+        return c < DIGITS.length && DIGITS[c];
     }
 
     private static Unreadable corrupt(int index) {
