@@ -1,5 +1,6 @@
 package io.trireme.store.ratis.rpc;
 
+import io.trireme.store.ratis.files.Closing;
 import io.trireme.store.ratis.files.ReceivedSnapshot;
 import io.trireme.store.ratis.leader.LeaderHistory;
 
@@ -19,7 +20,7 @@ record SnapshotTarget(RaftServer server, AppendGuard guard, LeaderHistory histor
         implements SnapshotReceiver.Target {
     @Override
     public InstallSnapshotReplyProto write(InstallSnapshotRequestProto chunk) throws IOException {
-        InstallSnapshotReplyProto reply = guard.installSnapshot(chunk);
+        InstallSnapshotReplyProto reply = install(chunk);
         if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
             history.contact(Duration.ZERO);
         }
@@ -32,6 +33,22 @@ record SnapshotTarget(RaftServer server, AppendGuard guard, LeaderHistory histor
             ReceivedSnapshot.deleteOthers(storage(chunk), head.getRequestId());
         }
         return reply;
+    }
+
+    /** If abandoned transfers have filled the disk, the next attempt finds room. */
+    private InstallSnapshotReplyProto install(InstallSnapshotRequestProto chunk)
+            throws IOException {
+        try {
+            return guard.installSnapshot(chunk);
+        } catch (IOException e) {
+            var head = chunk.getSnapshotChunk();
+            if (head.getRequestIndex() == 0) {
+                Closing.after(
+                        e,
+                        () -> ReceivedSnapshot.deleteOthers(storage(chunk), head.getRequestId()));
+            }
+            throw e;
+        }
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.UUID;
 public final class PeerProtocol {
     private static final int MEBI = 1 << 20;
 
-    /** Under half of a server's G1 region, so that a chunk is not a humongous object. */
+    /** Each end of a transfer holds about two chunks in its heap. */
     public static final int SNAPSHOT_CHUNK_BYTES = MEBI;
 
     /** The largest chunk that any release sends. */
