@@ -101,6 +101,9 @@ jvm_options() {
   case $1 in server | agent | hollow-nodes | balancer) role=$1 ;; esac
   if [ -n "${TRIREME_AOT_OUTPUT:-}" ]; then
     common+=("-XX:AOTCacheOutput=$TRIREME_AOT_OUTPUT/$role.aot")
+    # A method that C2 did not compile in training gets there very late, and training is short.
+    [ "$role" != server ] || common+=(-XX:Tier4InvocationThreshold=600 -XX:Tier4MinInvocationThreshold=100
+      -XX:Tier4CompileThreshold=2000)
   elif [ -f "$aot/$role.aot" ]; then
     common+=("-XX:AOTCache=$aot/$role.aot" '-Xlog:aot*=off' '-Xlog:cds*=off')
   fi

@@ -69,13 +69,13 @@ public final class IdleMemory {
     }
 
     void beginRelease() throws JMException {
-        releasing.forEach(vm::setVMOption);
         ManagementFactory.getPlatformMBeanServer()
                 .invoke(
                         new ObjectName("com.sun.management:type=DiagnosticCommand"),
                         "systemTrimNativeHeap",
                         null,
                         null);
+        releasing.forEach(vm::setVMOption);
     }
 
     void endRelease() {

@@ -51,6 +51,7 @@ public final class TrainingLoad {
     }
 
     private Totals run() throws IOException, InterruptedException {
+        requests.awaitServiceAccount();
         requests.create(TrainingKind.DEPLOYMENT, "web");
         requests.create(TrainingKind.SERVICE, "web");
         var watches = new ArrayList<ApiStream>();

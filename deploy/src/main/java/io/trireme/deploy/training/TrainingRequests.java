@@ -7,6 +7,7 @@ import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiTransport;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,6 +21,8 @@ final class TrainingRequests {
     private static final String TABLE = JSON + ";as=Table;v=v1;g=meta.k8s.io";
     private static final String MERGE_PATCH = "application/merge-patch+json";
     private static final int CONFLICT = 409;
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final int POLLS_MAX = 300;
 
     private final ApiTransport transport;
     private final LongAdder count = new LongAdder();
@@ -30,6 +33,15 @@ final class TrainingRequests {
 
     long count() {
         return count.sum();
+    }
+
+    /** Pods are rejected until a controller has created it. */
+    void awaitServiceAccount() throws IOException, InterruptedException {
+        var get = ApiCall.get("/api/v1/namespaces/default/serviceaccounts/default");
+        for (int polls = 0; polls < POLLS_MAX && !call(get).success(); polls++) {
+            Thread.sleep(POLL);
+        }
+        send(get);
     }
 
     void create(TrainingKind kind, String name) throws IOException, InterruptedException {
