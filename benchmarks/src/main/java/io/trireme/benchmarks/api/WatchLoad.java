@@ -157,6 +157,7 @@ public final class WatchLoad {
 
         private final int connection;
         private Lines lines = new Lines();
+        private String from;
 
         /** Where the time was in the last event, which is where it is in the next. */
         private int at;
@@ -166,6 +167,7 @@ public final class WatchLoad {
         }
 
         void watchFrom(String version) {
+            from = version;
             lines = new Lines();
             watchers.get(connection, WATCH + version, "application/json", this);
         }
@@ -206,9 +208,11 @@ public final class WatchLoad {
         public void ended(int status) {
             ended.incrementAndGet();
             if (status == OK) {
-                new HttpConnections.Response(status, lines.last())
-                        .findVersion()
-                        .ifPresent(this::watchFrom);
+                // A watch may end before its first event.
+                watchFrom(
+                        new HttpConnections.Response(status, lines.last())
+                                .findVersion()
+                                .orElse(from));
             }
         }
     }

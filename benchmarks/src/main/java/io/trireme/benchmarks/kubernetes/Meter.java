@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 /** Measures what the servers, the client and the idle side use during a load. */
 final class Meter {
     private static final Duration QUIET_WINDOW = Duration.ofMillis(250);
-    private static final int QUIET_WINDOWS_MAX = 12;
+    private static final int QUIET_WINDOWS_MAX = 240;
     private static final double QUIET_CORES = 0.3;
 
     private final MeasuredControlPlane measured;
@@ -57,7 +57,7 @@ final class Meter {
         return new Sample(work.value(), Optional.of(cost));
     }
 
-    /** Compilers and collectors go on after a load, so the other side gets up to 3 s to finish. */
+    /** Compilers and collectors go on after a load, so the other side gets up to 60 s to finish. */
     private void awaitIdleSide() throws IOException, InterruptedException {
         for (int i = 0; idle.isPresent() && i < QUIET_WINDOWS_MAX; i++) {
             Duration before = idleCpuTime();
