@@ -58,11 +58,9 @@ public final class StoreBackupsCommand implements Callable<Integer> {
         } else if (rows.isEmpty()) {
             BackupSettings settings = servers.getFirst().backups();
             out.println(
-                    "There are no backups in "
+                    "There are no scheduled backups in "
                             + settings.directory()
-                            + (settings.interval().isZero()
-                                    ? "; scheduled backups are off."
-                                    : " yet."));
+                            + (settings.interval().isZero() ? "; they are turned off." : " yet."));
         } else {
             String format = "%-20s  %12s  %-7s  %s%n";
             out.printf(format, "TIME", "BYTES", "SECRETS", "FILE");

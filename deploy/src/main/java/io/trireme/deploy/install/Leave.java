@@ -104,7 +104,8 @@ public final class Leave {
                         .collect(Collectors.joining(", "));
         steps.add(
                 new Step(
-                        "stop the services, remove pods and network rules, and delete " + state,
+                        "stop the services, remove pods and network rules, and delete the services' log files and "
+                                + state,
                         () -> machine.wipe(options.force())));
     }
 
@@ -176,7 +177,8 @@ public final class Leave {
                         "remove member "
                                 + server.name()
                                 + " from the store, which keeps "
-                                + (peers.size() - 1),
+                                + (peers.size() - 1)
+                                + (peers.size() == 3 ? "; two servers survive no failure" : ""),
                         () -> removeMember(server, others));
         switch (MemberRemovalPlan.of(server.name(), peers)) {
             case NOT_A_MEMBER -> planNode(node);
