@@ -25,6 +25,9 @@ public final class CollectionDeletion {
     /** Kubernetes has one by default ({@code --delete-collection-workers}). */
     private static final int AT_ONCE = 32;
 
+    /** So few are deleted in the list's order, as in Kubernetes: concurrency would gain little. */
+    private static final int IN_ORDER_MAX = 4;
+
     private final Deletion deletion;
 
     public CollectionDeletion(Deletion deletion) {
@@ -50,7 +53,8 @@ public final class CollectionDeletion {
                                                         () -> delete(whole, options, one, refused)))
                         .toList();
         var factory = Thread.ofVirtual().name("delete-collection-", 0).factory();
-        try (var threads = Executors.newFixedThreadPool(AT_ONCE, factory)) {
+        int workers = objects.size() <= IN_ORDER_MAX ? 1 : AT_ONCE;
+        try (var threads = Executors.newFixedThreadPool(workers, factory)) {
             for (var done : threads.invokeAll(deletes)) {
                 done.get();
             }
