@@ -19,7 +19,7 @@ public final class ApiUnreachableException extends RuntimeException {
     /** The call was sent, and the server may or may not have applied it. */
     public static ApiUnreachableException outcomeUnknown(String message, Throwable cause) {
         return new ApiUnreachableException(
-                message + "; it may or may not have been done", true, cause);
+                message + "; it may or may not have been applied", true, cause);
     }
 
     /** True when the call may have been applied, so that it must not be repeated blindly. */

@@ -87,7 +87,7 @@ public final class JsonPatch {
         }
         return run.document instanceof ObjectNode result
                 ? new Outcome.Patched(result)
-                : new Outcome.Inapplicable("the result is no object");
+                : new Outcome.Inapplicable("the result is not an object");
     }
 
     /** Ends the run of a patch; never leaves this class. */

@@ -106,7 +106,7 @@ public final class RemoteCalls {
             // Nobody looks at these when the APIService is written, as in Kubernetes.
             throw new ApiStatusException(
                     ApiStatus.unavailable(
-                            "APIService " + api.name() + " cannot be followed: " + e.getMessage()));
+                            "APIService " + api.name() + " is misconfigured: " + e.getMessage()));
         }
         return new Forwarding(destination, pathAndQuery, headers, Optional.empty(), false);
     }

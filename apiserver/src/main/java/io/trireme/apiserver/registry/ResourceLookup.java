@@ -26,7 +26,7 @@ record ResourceLookup(ServedResources served, ObjectStorage storage, Listing lis
         if (!listing.reachesPresent()) {
             throw new ApiStatusException(
                     ApiStatus.unavailable(
-                            "this server does not know yet how to serve the resource", 1));
+                            "this server is not ready to serve the resource yet", 1));
         }
         return served.find(version, plural);
     }

@@ -89,13 +89,13 @@ public final class BootstrapTokens {
         }
         byte[] expected = field(secret, "token-secret").getBytes(UTF_8);
         if (!MessageDigest.isEqual(expected, password.getBytes(UTF_8))) {
-            return Optional.of("the secret part is another one");
+            return Optional.of("token-secret does not match");
         }
         if (!field(secret, "token-id").equals(id)) {
             return Optional.of("token-id is not the id in its Secret's name");
         }
         if (hasExpired(field(secret, "expiration"))) {
-            return Optional.of("it has expired, or its expiration is no time of RFC 3339");
+            return Optional.of("it has expired, or its expiration is not an RFC 3339 time");
         }
         if (!field(secret, "usage-bootstrap-authentication").equals("true")) {
             return Optional.of("usage-bootstrap-authentication is not true");

@@ -30,7 +30,7 @@ public final class TokenKeys {
         byte[] text = this.keys.getFirst().id().getBytes(US_ASCII);
         if (TokenAlgorithm.of(signing) != own().algorithm() || !own().verifies(text, sign(text))) {
             throw new IllegalArgumentException(
-                    "a private key that is not the one of the first public key");
+                    "a private key that does not match the first public key");
         }
     }
 

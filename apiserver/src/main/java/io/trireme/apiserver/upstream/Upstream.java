@@ -113,7 +113,7 @@ public final class Upstream {
     private static void requireAsked(ApiRequest request) {
         if (!RequestHead.asksForUpgrade(request.headers())) {
             throw new UpstreamException(
-                    Reason.BAD_REPLY, "the server changed the protocol without being asked");
+                    Reason.BAD_REPLY, "the server sent an unrequested protocol upgrade");
         }
     }
 

@@ -292,7 +292,7 @@ final class AggregationTest {
         var bad = condition("v1.bad.example.com");
         assertEquals("FailedDiscoveryCheck", bad.path("reason").asString());
         assertEquals(
-                "APIService v1.bad.example.com cannot be followed: no certificate in PEM",
+                "APIService v1.bad.example.com is misconfigured: no certificate in PEM",
                 bad.path("message").asString());
     }
 

@@ -145,7 +145,7 @@ final class UserClusterIT {
         cluster.kill("server-2");
         try {
             ChaosProcess.start(directory, "", "--dir=" + cluster.folder())
-                    .assertEnds(3, "the cluster is not whole: server-");
+                    .assertEnds(3, "the cluster is not healthy: server-");
             assertTrue(cluster.status().server("server-2").pid().isEmpty());
         } finally {
             cluster.restart();

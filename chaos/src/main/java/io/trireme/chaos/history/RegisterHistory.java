@@ -113,7 +113,7 @@ public record RegisterHistory(
                 }
             }
             if (latest != null && read.value() < latest.value()) {
-                found.add(name + ": " + read + " went back behind " + latest);
+                found.add(name + ": " + read + " is older than the earlier " + latest);
             }
         }
     }

@@ -156,7 +156,7 @@ public final class ChaosRun {
     private static void requireWhole(ClusterApi cluster) throws InterruptedException {
         Optional<String> problem = Waiting.until(WHOLE_TIMEOUT, cluster::findProblem);
         if (problem.isPresent()) {
-            throw new NotRunException("the cluster is not whole: " + problem.get());
+            throw new NotRunException("the cluster is not healthy: " + problem.get());
         }
     }
 

@@ -101,7 +101,7 @@ public final class ScenarioContext {
                             .map(state -> state.leaders().get(role))
                             .ifPresent(found::add);
                     return found.isEmpty()
-                            ? Optional.of(survivor.name() + " knows none")
+                            ? Optional.of(survivor.name() + " knows no leader")
                             : Optional.empty();
                 });
         return found.getFirst();
@@ -206,7 +206,7 @@ public final class ScenarioContext {
 
     /** Waits until all servers are ready voters that agree on the leaders. */
     public void awaitWhole() throws InterruptedException {
-        await("a whole cluster", cluster()::findProblem);
+        await("a healthy cluster", cluster()::findProblem);
     }
 
     /** As the other {@code await}, with the run's recovery timeout. */

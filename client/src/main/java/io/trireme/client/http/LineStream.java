@@ -116,7 +116,7 @@ final class LineStream implements ApiStream, BodySubscriber<LineStream> {
             case null -> {
                 close();
                 throw ApiUnreachableException.withoutEffect(
-                        "nothing came for " + idleLimit, new IOException("idle"));
+                        "no data received for " + idleLimit, new IOException("idle"));
             }
         }
     }

@@ -140,7 +140,7 @@ class HttpTransportTest {
             var failure = assertThrows(ApiUnreachableException.class, () -> more.call(post()));
 
             assertTrue(failure.outcomeUnknown());
-            assertTrue(failure.getMessage().endsWith("; it may or may not have been done"));
+            assertTrue(failure.getMessage().endsWith("; it may or may not have been applied"));
             assertEquals(1, seen.get());
         }
     }

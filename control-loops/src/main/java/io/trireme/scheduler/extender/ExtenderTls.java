@@ -42,10 +42,10 @@ public record ExtenderTls(
      */
     public SSLContext context() throws GeneralSecurityException, IOException {
         if (insecure && ca.isPresent()) {
-            throw new IllegalArgumentException("insecure and a CA exclude each other");
+            throw new IllegalArgumentException("insecure and a CA cannot both be set");
         }
         if (certificate.isPresent() != key.isPresent()) {
-            throw new IllegalArgumentException("a client certificate and its key belong together");
+            throw new IllegalArgumentException("a client certificate and key must be set together");
         }
         KeyStore identity = emptyStore();
         if (certificate.isPresent()) {

@@ -179,7 +179,7 @@ public final class ConsoleProxy implements AutoCloseable {
                 }
             }
         } catch (ApiUnreachableException e) {
-            log.atDebug().addKeyValue("server", upstream).setCause(e).log("watch broke");
+            log.atDebug().addKeyValue("server", upstream).setCause(e).log("watch failed");
             if (cluster) {
                 upstreams.failed(upstream);
             }

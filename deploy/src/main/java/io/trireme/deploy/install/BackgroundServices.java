@@ -77,7 +77,7 @@ final class BackgroundServices implements Services {
         var forced = Deadline.in(STOP_TIMEOUT.multipliedBy(2));
         while (isRunning(service)) {
             if (forced.passed()) {
-                throw new IOException("the " + service.command() + " does not exit after SIGKILL");
+                throw new IOException("the " + service.command() + " did not exit after SIGKILL");
             }
             if (graceful.passed()) {
                 pidFile(service).find().ifPresent(ProcessHandle::destroyForcibly);

@@ -94,7 +94,7 @@ public final class ClusterRoutes {
                             "Expired",
                             "event "
                                     + id
-                                    + " is not of this server process; start again without after"));
+                                    + " is from another server process; start again without after"));
         }
         return id;
     }

@@ -249,7 +249,7 @@ public final class Agent implements AutoCloseable {
                 log.atError()
                         .addKeyValue("part", part.getClass().getSimpleName())
                         .setCause(e)
-                        .log("cannot close a part of the agent");
+                        .log("agent component failed to close");
             }
         }
     }

@@ -76,7 +76,7 @@ final class Housekeeping implements EvictionManager.Host, AutoCloseable {
             return;
         }
         if (!Logind.systemdRuns()) {
-            log.atWarn().log("--shutdown-grace-period has no effect: systemd does not run");
+            log.atWarn().log("--shutdown-grace-period has no effect: systemd is not running");
             return;
         }
         var shutdown =

@@ -99,7 +99,7 @@ final class SnapshotStream {
     }
 
     private void fail(IOException cause) {
-        LOG.atError().setCause(cause).log("a backup cannot be sent");
+        LOG.atError().setCause(cause).log("cannot send the backup");
         call.onError(
                 Status.INTERNAL
                         .withDescription("trireme: the backup failed: " + cause.getMessage())
@@ -113,7 +113,7 @@ final class SnapshotStream {
         try {
             backup.close();
         } catch (IOException e) {
-            LOG.atWarn().setCause(e).log("the file of a backup cannot be closed");
+            LOG.atWarn().setCause(e).log("cannot close the backup file");
         }
         backup = null;
     }

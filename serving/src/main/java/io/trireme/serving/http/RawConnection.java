@@ -47,7 +47,7 @@ final class RawConnection implements UpgradedConnection {
             throw new IOException("the client is gone", done.cause());
         }
         if (!done.getNow()) {
-            throw new IOException("the client spoke before the connection was upgraded");
+            throw new IOException("the client sent data before the connection was upgraded");
         }
         return Optional.of(new RawConnection(reply, input));
     }

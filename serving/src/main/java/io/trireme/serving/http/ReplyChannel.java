@@ -281,7 +281,7 @@ final class ReplyChannel {
                     patience.renew();
                 } else if (System.nanoTime() - began >= patience.stepNanos()
                         && patience.isOverAfterStep()) {
-                    throw new IOException("the client took no bytes for " + stallMax);
+                    throw new IOException("the client read no bytes for " + stallMax);
                 }
             }
         } catch (InterruptedException _) {

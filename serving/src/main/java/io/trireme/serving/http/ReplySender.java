@@ -96,7 +96,7 @@ final class ReplySender {
             }
         }
         if (sink.isEmpty()) {
-            var status = ApiStatus.badRequest("the request is no handshake of a WebSocket");
+            var status = ApiStatus.badRequest("the request is not a WebSocket handshake");
             send(request, failures.of(status, request), framing, channel);
             return;
         }

@@ -217,7 +217,7 @@ final class RelayIT {
         var taken = new AtomicLong();
         try (var _ = get(version, Duration.ofMillis(300), endless(taken, new AtomicInteger()))) {
             var failure = assertInstanceOf(IOException.class, awaitEnd().orElseThrow());
-            assertTrue(failure.getMessage().contains("took no bytes"), failure.getMessage());
+            assertTrue(failure.getMessage().contains("read no bytes"), failure.getMessage());
             assertTrue(taken.get() < 64 << 20, "took " + taken);
         }
     }

@@ -88,7 +88,7 @@ final class SlowClientIT {
                 // Nobody reads on: the kernel's and the client's buffers fill, then the writer
                 // waits.
                 String why = failure.get(20, TimeUnit.SECONDS).getMessage();
-                assertTrue(why.contains("took no bytes"), why);
+                assertTrue(why.contains("read no bytes"), why);
                 assertTrue(written.get() < 64L * 1024 * 1024, "wrote " + written.get());
             }
             assertEquals(

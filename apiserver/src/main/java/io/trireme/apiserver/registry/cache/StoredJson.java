@@ -118,7 +118,7 @@ public record StoredJson(byte[] bytes, int metadataAt, int versionAt) implements
                 return i + 1;
             }
         }
-        throw new IllegalStateException("a stored object does not end");
+        throw new IllegalStateException("a stored object is truncated");
     }
 
     private static int indexOf(byte[] text, byte[] what, int from) {

@@ -91,7 +91,7 @@ public record DeleteOptions(
         }
         if (!(tree instanceof ObjectNode options)) {
             throw Failures.badRequest(
-                    "couldn't get version/kind; json parse error: the body is no object");
+                    "couldn't get version/kind; json parse error: the body is not an object");
         }
         requireKind(options.path("kind").asString(""), options.path("apiVersion").asString(""));
         try {

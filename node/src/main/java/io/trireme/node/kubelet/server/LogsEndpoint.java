@@ -61,7 +61,7 @@ record LogsEndpoint(RunningPods pods, ContainerRuntime runtime, InstantSource cl
                     },
                     () -> sink.isOpen() && isRunning(id));
             if (!sink.isOpen()) {
-                throw new IOException("the log was not followed to its end");
+                throw new IOException("the stream closed before the end of the log");
             }
         }
     }

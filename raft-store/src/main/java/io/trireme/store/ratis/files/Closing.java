@@ -29,7 +29,7 @@ public final class Closing {
         try {
             opened.close();
         } catch (Exception e) {
-            LOG.atWarn().setCause(e).log("a part of the store did not close cleanly");
+            LOG.atWarn().setCause(e).log("store component failed to close");
         }
     }
 }

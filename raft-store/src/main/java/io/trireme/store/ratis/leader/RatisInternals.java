@@ -70,7 +70,7 @@ public final class RatisInternals {
             method.setAccessible(true);
             return method;
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError("this is not the Ratis that the store was written for", e);
+            throw new LinkageError("unsupported Ratis version on the class path", e);
         }
     }
 
@@ -81,7 +81,7 @@ public final class RatisInternals {
             field.setAccessible(true);
             return field;
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError("this is not the Ratis that the store was written for", e);
+            throw new LinkageError("unsupported Ratis version on the class path", e);
         }
     }
 }

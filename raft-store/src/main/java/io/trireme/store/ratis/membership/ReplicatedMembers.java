@@ -176,7 +176,7 @@ public final class ReplicatedMembers implements Members {
         var attempts = new Attempts(limit);
         Optional<MembershipOutcome> outcome = run(change, attempts);
         while (outcome.isEmpty() && attempts.underWay() && answersSoon(member)) {
-            LOG.atInfo().addKeyValue("member", member.id()).log("a new member is still copying");
+            LOG.atInfo().addKeyValue("member", member.id()).log("joining member is catching up");
             attempts.goOn(limit, COPY_PAUSE_NANOS);
             outcome = run(change, attempts);
         }
@@ -430,7 +430,7 @@ public final class ReplicatedMembers implements Members {
             leaders.signal().await(seen, nanos);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException.OutcomeUnknown("interrupted while members were changed", e);
+            throw new StoreException.OutcomeUnknown("interrupted during a membership change", e);
         }
     }
 }

@@ -59,7 +59,7 @@ final class ElectionPause {
                         : LeaderElectionManagementRequest.newResume(client, self, group, 0);
         RaftClientReply reply = division.getRaftServer().leaderElectionManagement(request);
         if (!reply.isSuccess()) {
-            throw new IOException("elections are not paused or resumed", reply.getException());
+            throw new IOException("cannot pause or resume elections", reply.getException());
         }
     }
 }

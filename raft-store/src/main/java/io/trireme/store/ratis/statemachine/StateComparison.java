@@ -87,7 +87,7 @@ public final class StateComparison {
             LOG.atDebug()
                     .addKeyValue("entries", attest.entries())
                     .setCause(e)
-                    .log("the state's hash could not be proposed; the next one will be");
+                    .log("cannot propose the state hash; skipping this comparison");
         } finally {
             proposing.set(false);
         }
