@@ -33,14 +33,14 @@ public final class ObjectDecoder {
     private final Schema schema;
     private final List<GroupVersionKind> accepted;
     private final GroupVersionKind expected;
-    private final BodyRefusals refusals;
+    private final BodyErrors refusals;
 
     private ObjectDecoder(byte[] body, Schema schema, List<GroupVersionKind> accepted) {
         this.body = body;
         this.schema = schema;
         this.accepted = accepted;
         this.expected = accepted.getFirst();
-        this.refusals = new BodyRefusals(body, expected);
+        this.refusals = new BodyErrors(body, expected);
     }
 
     /** What was read, and what the body says of itself; a missing field says what is expected. */
@@ -199,7 +199,7 @@ public final class ObjectDecoder {
     }
 
     private Decoded decodeProtobuf() {
-        ObjectMessage message = ObjectMessage.find(schema).orElseThrow(BodyRefusals::noProtobuf);
+        ObjectMessage message = ObjectMessage.find(schema).orElseThrow(BodyErrors::noProtobuf);
         Envelope envelope;
         try {
             envelope = Envelope.open(body);

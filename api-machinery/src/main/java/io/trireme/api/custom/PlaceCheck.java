@@ -29,8 +29,8 @@ final class PlaceCheck {
      * @param inMetadata inside of kind, apiVersion or metadata of an object
      * @param noDefaults why it may have no default; empty if it may
      */
-    private record Surroundings(boolean inMetadata, String noDefaults) {
-        static final Surroundings ROOT = new Surroundings(false, "");
+    private record Context(boolean inMetadata, String noDefaults) {
+        static final Context ROOT = new Context(false, "");
     }
 
     private final List<FieldError> errors = new ArrayList<>();
@@ -39,7 +39,7 @@ final class PlaceCheck {
 
     static List<FieldError> check(JsonNode schema, String field) {
         var check = new PlaceCheck();
-        check.place(schema, field, Surroundings.ROOT, true);
+        check.place(schema, field, Context.ROOT, true);
         return check.errors;
     }
 
@@ -68,7 +68,7 @@ final class PlaceCheck {
         return false;
     }
 
-    private void place(JsonNode schema, String field, Surroundings around, boolean root) {
+    private void place(JsonNode schema, String field, Context around, boolean root) {
         standard(schema, field, around);
         if (SchemaKeys.flag(schema, "uniqueItems")) {
             forbidden(
@@ -92,7 +92,7 @@ final class PlaceCheck {
         RuleTextCheck.check(schema, field, errors);
     }
 
-    private void standard(JsonNode schema, String field, Surroundings around) {
+    private void standard(JsonNode schema, String field, Context around) {
         String type = SchemaKeys.text(schema, "type");
         if (!type.isEmpty() && !TYPES.contains(type)) {
             errors.add(FieldError.notSupported(field + ".type", GoText.quoted(type), TYPES_SHOWN));
@@ -122,7 +122,7 @@ final class PlaceCheck {
         }
     }
 
-    private void additionalProperties(JsonNode schema, String field, Surroundings around) {
+    private void additionalProperties(JsonNode schema, String field, Context around) {
         var additional = schema.path("additionalProperties");
         if (additional.isMissingNode()) {
             return;
@@ -135,14 +135,14 @@ final class PlaceCheck {
         if (additional.isObject()) {
             var inside =
                     around.inMetadata()
-                            ? new Surroundings(
+                            ? new Context(
                                     true, "inside additionalProperties applying to object metadata")
                             : around;
             place(additional, at, inside, false);
         }
     }
 
-    private void properties(JsonNode schema, String field, Surroundings around, boolean root) {
+    private void properties(JsonNode schema, String field, Context around, boolean root) {
         boolean object = root || SchemaKeys.flag(schema, "x-kubernetes-embedded-resource");
         SchemaKeys.named(schema, "properties")
                 .forEach(
@@ -150,7 +150,7 @@ final class PlaceCheck {
                             var inside = around;
                             if (object && META_FIELDS.contains(name)) {
                                 inside =
-                                        new Surroundings(
+                                        new Context(
                                                 true,
                                                 root
                                                         ? "in top-level " + name

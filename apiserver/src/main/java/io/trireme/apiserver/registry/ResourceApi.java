@@ -101,7 +101,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
     private final Optional<ServiceAccountTokens> tokens;
     private final DynamicAdmission reviewers;
     private final RemoteAggregation aggregation;
-    private final Upkeep upkeep;
+    private final ServerMaintenance upkeep;
 
     private ResourceApi(
             RegistryConfig config,
@@ -221,13 +221,13 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
                         .map(found -> new ComponentStatuses(found, live, clock, replies, memory));
         var remotes = new RemoteCalls(upstream, services, config.others().frontProxy());
         upkeep =
-                new Upkeep(
-                        new Upkeep.Parts(
+                new ServerMaintenance(
+                        new ServerMaintenance.Parts(
                                 config,
                                 store,
                                 builtIn,
                                 served,
-                                new Upkeep.Writes(creation, updating, deletion),
+                                new ServerMaintenance.Writes(creation, updating, deletion),
                                 listing,
                                 reader,
                                 remotes,

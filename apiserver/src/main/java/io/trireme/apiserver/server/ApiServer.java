@@ -48,7 +48,7 @@ public final class ApiServer implements AutoCloseable {
     private final Auditor auditor;
     private final ExternalAuthentication authentication;
     private final List<PolicyBootstrap> bootstraps;
-    private final FlowControlUpkeep flowControl;
+    private final FlowControlMaintenance flowControl;
     private final StatusReplies failures;
     private final List<Readiness> ready = new ArrayList<>();
     private HttpServer http;
@@ -130,7 +130,7 @@ public final class ApiServer implements AutoCloseable {
                                                 () -> rolesLoaded(parts),
                                                 parts.first()))
                         .toList();
-        this.flowControl = new FlowControlUpkeep(parts.objects());
+        this.flowControl = new FlowControlMaintenance(parts.objects());
         this.failures = failures;
     }
 

@@ -86,11 +86,11 @@ public final class ClusterReadiness {
     }
 
     /** What is missing, in words; empty when nothing is. */
-    private interface Look {
+    private interface Check {
         String missing() throws IOException, InterruptedException;
     }
 
-    private void await(List<String> processes, Duration limit, Look look)
+    private void await(List<String> processes, Duration limit, Check look)
             throws IOException, InterruptedException {
         for (String missing = look.missing(); !missing.isEmpty(); missing = look.missing()) {
             refuseDead(processes);

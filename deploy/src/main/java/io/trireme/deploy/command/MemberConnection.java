@@ -17,7 +17,7 @@ final class MemberConnection {
     private MemberConnection() {}
 
     /** To a server that has a quorum. Changes go to that one only, so that none is sent twice. */
-    static MembersClient open(EtcdDoors endpoints, Duration timeout) throws IOException {
+    static MembersClient open(EtcdEndpoints endpoints, Duration timeout) throws IOException {
         List<String> messages = new ArrayList<>();
         Set<Kind> kinds = EnumSet.noneOf(Kind.class);
         for (HostPort address : endpoints.addresses().values()) {

@@ -63,9 +63,9 @@ final class RunningCluster {
                 .toList();
     }
 
-    EtcdDoors doors() throws IOException {
+    EtcdEndpoints doors() throws IOException {
         Optional<ServerConfig> server = server();
-        return server.isPresent() ? EtcdDoors.of(server.get()) : EtcdDoors.of(local());
+        return server.isPresent() ? EtcdEndpoints.of(server.get()) : EtcdEndpoints.of(local());
     }
 
     StatusReader statusReader(Duration timeout) throws IOException {

@@ -62,7 +62,7 @@ public final class StoreBackupCommand implements Callable<Integer> {
     private int run(ObjectNode result) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         try (var made = NewFile.begin(file)) {
-            EtcdDoors doors = cluster.doors();
+            EtcdEndpoints doors = cluster.doors();
             explain(
                     doors.clusterId(),
                     made.target(),

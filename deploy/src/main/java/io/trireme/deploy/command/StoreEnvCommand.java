@@ -33,7 +33,7 @@ public final class StoreEnvCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        EtcdDoors doors = cluster.doors();
+        EtcdEndpoints doors = cluster.doors();
         export("API", "3");
         export(
                 "ENDPOINTS",

@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.command.EtcdDoors.Question;
+import io.trireme.deploy.command.EtcdEndpoints.Question;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.store.etcd.MembersClient;
 import io.trireme.store.etcd.MembersClient.Listed;
@@ -62,7 +62,7 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
 
     private int run(ObjectNode result) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
-        EtcdDoors doors = cluster.doors();
+        EtcdEndpoints doors = cluster.doors();
         List<Standing> standings =
                 doors.answers(within(timeout.orElse(LOOK_LIMIT), MembersClient::standing));
         List<Listed> members =
@@ -77,7 +77,7 @@ public final class StoreMoveLeaderCommand implements Callable<Integer> {
             out.println(leader + " is already the Raft leader.");
             return 0;
         }
-        EtcdDoors leading =
+        EtcdEndpoints leading =
                 doors.only(leader)
                         .orElseThrow(
                                 () ->

@@ -80,7 +80,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
         try (var survivor = SurvivingMember.open(data)) {
             SurvivingMember.Content content = survivor.content();
             var room =
-                    new WorkRoom(
+                    new WorkDirectory(
                             place,
                             content.stateBytes() + content.logBytes(),
                             Files.getFileStore(place).getUsableSpace());
@@ -156,7 +156,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
     }
 
     private void explain(
-            Path data, SurvivingMember survivor, SurvivingMember.Content content, WorkRoom room) {
+            Path data, SurvivingMember survivor, SurvivingMember.Content content, WorkDirectory room) {
         PrintWriter out = spec.commandLine().getOut();
         out.println(data + " is the data directory of a store member:");
         BackupText.line(out, "cluster", survivor.clusterId());

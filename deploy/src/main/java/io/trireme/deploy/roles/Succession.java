@@ -35,7 +35,7 @@ public final class Succession implements AutoCloseable {
     }
 
     /** How far a role is on its way to another server. */
-    private enum Standing {
+    private enum Handoff {
         FREE,
         TAKEN,
         /** Its first second as leader is over, since it has renewed the Lease. */
@@ -71,8 +71,8 @@ public final class Succession implements AutoCloseable {
         }
         long since = System.nanoTime();
         try {
-            for (var least = least(); least != Standing.AT_WORK; least = least()) {
-                var limit = least == Standing.FREE ? limits.taken() : limits.atWork();
+            for (var least = least(); least != Handoff.AT_WORK; least = least()) {
+                var limit = least == Handoff.FREE ? limits.taken() : limits.atWork();
                 if (System.nanoTime() - since >= limit.toNanos()) {
                     return;
                 }
@@ -83,17 +83,17 @@ public final class Succession implements AutoCloseable {
         }
     }
 
-    private Standing least() {
+    private Handoff least() {
         return leases.get().stream()
                 .map(this::standing)
-                .min(Standing::compareTo)
-                .orElse(Standing.AT_WORK);
+                .min(Handoff::compareTo)
+                .orElse(Handoff.AT_WORK);
     }
 
-    private Standing standing(Elected lease) {
+    private Handoff standing(Elected lease) {
         if (lease.holder().isEmpty() || lease.holder().equals(self)) {
-            return Standing.FREE;
+            return Handoff.FREE;
         }
-        return lease.renewed().equals(lease.since()) ? Standing.TAKEN : Standing.AT_WORK;
+        return lease.renewed().equals(lease.since()) ? Handoff.TAKEN : Handoff.AT_WORK;
     }
 }

@@ -38,13 +38,13 @@ final class Sessions {
         this.entry = entry;
     }
 
-    sealed interface Look {}
+    sealed interface Lookup {}
 
-    record Known(Bytes reply) implements Look {}
+    record Known(Bytes reply) implements Lookup {}
 
-    record Expired() implements Look {}
+    record Expired() implements Lookup {}
 
-    record Fresh() implements Look {}
+    record Fresh() implements Lookup {}
 
     private record Session(long sequenceMax, long usedAt) {
         static Session decode(Bytes value) {
@@ -61,7 +61,7 @@ final class Sessions {
         }
     }
 
-    Look look(UUID client, long sequence) {
+    Lookup look(UUID client, long sequence) {
         Optional<Session> session = rows.find(RowKeys.session(client)).map(Session::decode);
         long sequenceMax = session.map(Session::sequenceMax).orElse(0L);
         if (sequence <= sequenceMax - WINDOW || (session.isEmpty() && sequence > WINDOW)) {
@@ -70,7 +70,7 @@ final class Sessions {
         if (sequence > sequenceMax) {
             return new Fresh();
         }
-        return rows.find(RowKeys.reply(client, sequence)).<Look>map(Known::new).orElse(new Fresh());
+        return rows.find(RowKeys.reply(client, sequence)).<Lookup>map(Known::new).orElse(new Fresh());
     }
 
     void remember(UUID client, long sequence, Bytes reply) {

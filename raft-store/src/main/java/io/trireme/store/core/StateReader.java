@@ -82,7 +82,7 @@ public final class StateReader {
         Invariant.check(transaction.readsOnly(), "a transaction that is read writes nothing");
         var step =
                 new TransactionStep(
-                        EntryScope.reading(rows, new AnswerRoom(answerBytesMax, space)),
+                        EntryScope.reading(rows, new EntryResponseBudget(answerBytesMax, space)),
                         StateHead.read(rows));
         return switch (step.apply(transaction)) {
             case CommandOutcome.Committed(var outcome) -> outcome;

@@ -34,7 +34,7 @@ public final class StateTransition {
                 new EntryScope(
                         rows,
                         new HeldEvents(bounds.eventBytes()),
-                        new AnswerRoom(bounds.answerBytes()),
+                        new EntryResponseBudget(bounds.answerBytes()),
                         this::cutIfFull);
         this.auth = new AuthRows(rows);
         this.head = StateHead.read(base);

@@ -63,7 +63,7 @@ final class TransactionStep {
         if (refusal.isPresent()) {
             return refused(plan, refusal);
         }
-        OptionalLong asked = AnswerSize.of(plan, rows, entry.answers());
+        OptionalLong asked = ResponseSize.of(plan, rows, entry.answers());
         if (asked.isEmpty()) {
             return refused(plan, Optional.of(Refusal.TOO_LARGE));
         }

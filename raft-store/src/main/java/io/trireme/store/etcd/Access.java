@@ -94,7 +94,7 @@ final class Access {
                 require(caller, rule, auth.state());
             }
         }
-        RangeOutcome outcome = store.range(asked, AnswerBudget.ofThisCall());
+        RangeOutcome outcome = store.range(asked, ResponseBudget.ofThisCall());
         require(caller, rule, auth.state());
         return outcome;
     }
@@ -126,7 +126,7 @@ final class Access {
         if (auth.state().enabled()) {
             require(caller, rule, auth.current());
         }
-        TransactionOutcome outcome = store.commit(transaction, AnswerBudget.ofThisCall());
+        TransactionOutcome outcome = store.commit(transaction, ResponseBudget.ofThisCall());
         require(caller, rule, auth.state());
         return outcome;
     }

@@ -91,7 +91,7 @@ public final class BackupDownload {
 
     private static <T> T call(InetSocketAddress door, EtcdTls tls, Duration limit, Call<T> call)
             throws IOException {
-        ManagedChannel channel = DoorClients.connect(door, tls);
+        ManagedChannel channel = EtcdClients.connect(door, tls);
         try {
             return call.on(
                     MaintenanceGrpc.newBlockingStub(channel)
@@ -100,7 +100,7 @@ public final class BackupDownload {
             throw new IOException(
                     "the member at %s:%d did not return a backup: %s"
                             .formatted(
-                                    door.getHostString(), door.getPort(), DoorClients.sentence(e)),
+                                    door.getHostString(), door.getPort(), EtcdClients.sentence(e)),
                     e);
         } finally {
             channel.shutdownNow();

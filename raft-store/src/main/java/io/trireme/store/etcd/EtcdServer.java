@@ -63,7 +63,7 @@ public final class EtcdServer implements AutoCloseable {
      * @throws EtcdStartException if a PEM file cannot be read, or the address is in use
      */
     public static EtcdServer open(EtcdConfig config, Store store) {
-        var door = new DoorServices(config, store, InstantSource.system(), System::nanoTime);
+        var door = new EtcdServices(config, store, InstantSource.system(), System::nanoTime);
         List<ServerServiceDefinition> services =
                 door.services().stream().map(BindableService::bindService).toList();
         var metrics = new CallMetrics(services);

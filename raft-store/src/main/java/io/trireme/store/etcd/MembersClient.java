@@ -51,7 +51,7 @@ public final class MembersClient implements AutoCloseable {
      */
     public static MembersClient open(InetSocketAddress door, EtcdTls tls, Duration limit)
             throws IOException {
-        return new MembersClient(door, limit, DoorClients.connect(door, tls), false);
+        return new MembersClient(door, limit, EtcdClients.connect(door, tls), false);
     }
 
     /** A view on the same connection whose membership changes are checked but not made. */
@@ -194,7 +194,7 @@ public final class MembersClient implements AutoCloseable {
             throw new MemberCallException(
                     "request to the member at %s:%d failed: %s"
                             .formatted(
-                                    door.getHostString(), door.getPort(), DoorClients.sentence(e)),
+                                    door.getHostString(), door.getPort(), EtcdClients.sentence(e)),
                     e);
         }
     }

@@ -16,22 +16,22 @@ final class RecentStatus implements Supplier<StoreStatus> {
 
     private final Store store;
     private final LongSupplier nanoTime;
-    private volatile Look last;
+    private volatile Sample last;
 
-    private record Look(StoreStatus status, long nanos) {}
+    private record Sample(StoreStatus status, long nanos) {}
 
     RecentStatus(Store store, LongSupplier nanoTime) {
         this.store = store;
         this.nanoTime = nanoTime;
-        this.last = new Look(store.status(), nanoTime.getAsLong());
+        this.last = new Sample(store.status(), nanoTime.getAsLong());
     }
 
     @Override
     public StoreStatus get() {
         long now = nanoTime.getAsLong();
-        Look known = last;
+        Sample known = last;
         if (now - known.nanos() > TimeUnit.MILLISECONDS.toNanos(AGE_MILLIS_MAX)) {
-            known = new Look(store.status(), now);
+            known = new Sample(store.status(), now);
             last = known;
         }
         return known.status();

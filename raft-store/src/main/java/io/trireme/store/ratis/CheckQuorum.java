@@ -40,9 +40,9 @@ final class CheckQuorum {
     /**
      * @param onFault told if the watch ends by a fault
      */
-    static Rounds watch(StoreConfig config, Leadership leadership, Consumer<Throwable> onFault) {
+    static MaintenanceLoop watch(StoreConfig config, Leadership leadership, Consumer<Throwable> onFault) {
         StoreTimeouts timeouts = config.timeouts();
-        return Rounds.start(
+        return MaintenanceLoop.start(
                 "store-" + config.self() + "-lone-leader",
                 timeouts.electionTimeoutMin().dividedBy(2),
                 new CheckQuorum(config.self(), leadership, timeouts)::look,

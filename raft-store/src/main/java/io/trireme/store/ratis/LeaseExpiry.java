@@ -54,13 +54,13 @@ final class LeaseExpiry {
     /**
      * @param onFault told if leases end no more
      */
-    static Rounds start(
+    static MaintenanceLoop start(
             String self,
             LeaseClock clock,
             BooleanSupplier leads,
             Consumer<Command> proposer,
             Consumer<Throwable> onFault) {
-        return Rounds.start(
+        return MaintenanceLoop.start(
                 "store-" + self + "-leases",
                 ROUND,
                 new LeaseExpiry(self, clock, leads, proposer)::round,

@@ -32,13 +32,13 @@ final class RatisShutdownMonitor {
      * @param stopped whether Ratis runs this member no more; asked each second
      * @param onFault told once, when it has been so for {@value #ROUNDS} s
      */
-    static Rounds watch(String self, BooleanSupplier stopped, Consumer<Throwable> onFault) {
+    static MaintenanceLoop watch(String self, BooleanSupplier stopped, Consumer<Throwable> onFault) {
         return watch(self, stopped, onFault, ROUND);
     }
 
-    static Rounds watch(
+    static MaintenanceLoop watch(
             String self, BooleanSupplier stopped, Consumer<Throwable> onFault, Duration round) {
-        return Rounds.start(
+        return MaintenanceLoop.start(
                 "store-" + self + "-unasked-stop",
                 round,
                 new RatisShutdownMonitor(stopped)::look,

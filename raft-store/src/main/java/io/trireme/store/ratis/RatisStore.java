@@ -96,15 +96,15 @@ public final class RatisStore implements Store {
     private final Leases leases;
     private final Auth auth;
     private final Backups backups;
-    private final Rounds loneLeader;
-    private final Rounds expiry;
-    private final Rounds space;
+    private final MaintenanceLoop loneLeader;
+    private final MaintenanceLoop expiry;
+    private final MaintenanceLoop space;
     private final DataFolder folder;
     private final DataDisk disk;
     private final VersionUpgrade upgrade;
-    private final Rounds versionWatch;
+    private final MaintenanceLoop versionWatch;
     private final MemberBootstrap participation;
-    private final Rounds unaskedStop;
+    private final MaintenanceLoop unaskedStop;
     private final Timer commits;
     private final Timer reads;
 

@@ -53,13 +53,13 @@ final class SpaceWatch {
      *
      * @param onFault told when the watch ends by a fault; a member without it must not go on
      */
-    static Rounds start(
+    static MaintenanceLoop start(
             StoreConfig config,
             RocksRows rows,
             BooleanSupplier leads,
             Consumer<Command> proposer,
             Consumer<Throwable> onFault) {
-        return Rounds.start(
+        return MaintenanceLoop.start(
                 "store-" + config.self() + "-space",
                 Duration.ofMillis(ROUND_MILLIS),
                 new SpaceWatch(config, rows, leads, proposer)::round,

@@ -42,9 +42,9 @@ final class VersionUpgrade {
     }
 
     /** Starts raising the version when that is due. The thread ends at this build's version. */
-    Rounds watch(String self, Consumer<Throwable> onFault) {
+    MaintenanceLoop watch(String self, Consumer<Throwable> onFault) {
         long started = System.nanoTime();
-        return Rounds.startPaced(
+        return MaintenanceLoop.startPaced(
                 "store-" + self + "-version",
                 VersionPlan.PAUSE_MIN,
                 () -> {

@@ -115,7 +115,7 @@ class EtcdServerTest {
 
     @Test
     void aValueFarAboveTheLimitIsRefusedInEtcdsWords() throws IOException {
-        ManagedChannel channel = DoorClients.connect(server.address(), client);
+        ManagedChannel channel = EtcdClients.connect(server.address(), client);
         try {
             var put =
                     PutRequest.newBuilder()
@@ -143,7 +143,7 @@ class EtcdServerTest {
                         .setRangeEnd(ByteString.copyFromUtf8("l"))
                         .build();
         var options = CallOptions.DEFAULT.withMaxInboundMessageSize(8 << 20);
-        ManagedChannel channel = DoorClients.connect(server.address(), client);
+        ManagedChannel channel = EtcdClients.connect(server.address(), client);
         try {
             var begun = new CompletableFuture<Metadata>();
             var ended = new CompletableFuture<Status>();
@@ -201,7 +201,7 @@ class EtcdServerTest {
     @Test
     void callsAreCountedByHowTheyEnd() throws IOException {
         assertServes();
-        ManagedChannel channel = DoorClients.connect(server.address(), client);
+        ManagedChannel channel = EtcdClients.connect(server.address(), client);
         try {
             var kv = KVGrpc.newBlockingStub(channel);
             assertThrows(
@@ -240,7 +240,7 @@ class EtcdServerTest {
     }
 
     private void assertServes() throws IOException {
-        ManagedChannel channel = DoorClients.connect(server.address(), client);
+        ManagedChannel channel = EtcdClients.connect(server.address(), client);
         try {
             long revision = store.currentRevision().value();
             var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();

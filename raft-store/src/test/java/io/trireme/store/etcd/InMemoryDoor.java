@@ -46,7 +46,7 @@ final class InMemoryDoor implements AutoCloseable {
                         Map.of("memory", "https://127.0.0.1:2379"),
                         new EtcdTls(nowhere, nowhere, nowhere),
                         limits);
-        var door = new DoorServices(config, hindered, clock, () -> clock.millis() * 1_000_000);
+        var door = new EtcdServices(config, hindered, clock, () -> clock.millis() * 1_000_000);
         lasting = door.lastingCalls();
         String name = InProcessServerBuilder.generateName();
         var builder = InProcessServerBuilder.forName(name).executor(calls);

@@ -118,7 +118,7 @@ final class PodStreams {
                         case 500 -> ApiStatus.internal(text);
                         case 400 -> ApiStatus.badRequest(text);
                         default ->
-                                OtherServersRefusal.of(
+                                UpstreamErrors.of(
                                         reply.status(), "pods/log", info.name(), text);
                     });
         } catch (IOException | UpstreamException e) {

@@ -63,7 +63,7 @@ public final class ServiceAllocation implements Effects {
 
     /** Says which ServiceCIDRs are ready. */
     public Chore rangeUpkeep(Updating updating, Listing listing) {
-        return new ServiceRangeUpkeep(
+        return new ServiceRangeMaintenance(
                 store, cidrs, published.resource(), ranges, updating, listing, clock);
     }
 

@@ -258,7 +258,7 @@ public final class AdmissionWebhooks implements Reviewer, AutoCloseable {
 
     private static void requireAllowed(Webhook webhook, Answer answer) {
         if (!answer.allowed()) {
-            throw new ApiStatusException(WebhookRefusal.status(webhook.name(), answer.status()));
+            throw new ApiStatusException(WebhookDenial.status(webhook.name(), answer.status()));
         }
     }
 

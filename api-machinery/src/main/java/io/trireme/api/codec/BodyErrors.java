@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param expected the kind that the request is about
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record BodyRefusals(byte[] body, GroupVersionKind expected) {
+record BodyErrors(byte[] body, GroupVersionKind expected) {
     private static final int SUMMARY_BYTES = 30;
 
     /** How Kubernetes names the little type that it reads these two fields into. */

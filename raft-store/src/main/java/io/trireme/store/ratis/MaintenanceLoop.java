@@ -16,25 +16,25 @@ import java.util.function.Consumer;
  * a round throws is a fault of the member and ends the rounds: it would seem well, and its leases,
  * say, would last for ever.
  */
-final class Rounds implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Rounds.class);
+final class MaintenanceLoop implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MaintenanceLoop.class);
 
     /** What is done each time. */
-    interface Round {
+    interface Task {
         void run() throws InterruptedException;
     }
 
     /** A round that returns the pause before the next one, or empty if it was the last. */
-    interface PacedRound {
+    interface PacedTask {
         Optional<Duration> run() throws InterruptedException;
     }
 
     private final String name;
-    private final PacedRound round;
+    private final PacedTask round;
     private final Consumer<Throwable> onFault;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    private Rounds(String name, PacedRound round, Consumer<Throwable> onFault) {
+    private MaintenanceLoop(String name, PacedTask round, Consumer<Throwable> onFault) {
         this.name = name;
         this.round = round;
         this.onFault = onFault;
@@ -46,7 +46,7 @@ final class Rounds implements AutoCloseable {
      * @param name of the thread
      * @param pause before each round
      */
-    static Rounds start(String name, Duration pause, Round round, Consumer<Throwable> onFault) {
+    static MaintenanceLoop start(String name, Duration pause, Task round, Consumer<Throwable> onFault) {
         return startPaced(
                 name,
                 pause,
@@ -58,9 +58,9 @@ final class Rounds implements AutoCloseable {
     }
 
     /** As {@link #start}, but only the first pause is fixed. */
-    static Rounds startPaced(
-            String name, Duration firstPause, PacedRound round, Consumer<Throwable> onFault) {
-        var rounds = new Rounds(name, round, onFault);
+    static MaintenanceLoop startPaced(
+            String name, Duration firstPause, PacedTask round, Consumer<Throwable> onFault) {
+        var rounds = new MaintenanceLoop(name, round, onFault);
         Thread.ofVirtual().name(name).start(() -> rounds.run(firstPause));
         return rounds;
     }

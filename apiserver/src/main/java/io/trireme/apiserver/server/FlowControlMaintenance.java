@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
  * Keeps flow control current: loads the stored configuration, rebalances seats, and writes the
  * status of flow schemas. Each task has a virtual thread, because reads and writes may block.
  */
-final class FlowControlUpkeep implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(FlowControlUpkeep.class);
+final class FlowControlMaintenance implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FlowControlMaintenance.class);
     private static final Duration REBALANCE_PERIOD = Duration.ofSeconds(1);
     private static final Duration RETRY_PERIOD = Duration.ofSeconds(1);
 
@@ -32,7 +32,7 @@ final class FlowControlUpkeep implements AutoCloseable {
         boolean run() throws InterruptedException;
     }
 
-    FlowControlUpkeep(ObjectReader objects) {
+    FlowControlMaintenance(ObjectReader objects) {
         this.objects = objects;
     }
 

@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /** What the clients of a member's door have in common. */
-final class DoorClients {
-    private DoorClients() {}
+final class EtcdClients {
+    private EtcdClients() {}
 
     /**
      * A channel, which connects with its first call.

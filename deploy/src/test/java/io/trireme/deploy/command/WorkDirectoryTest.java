@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 import java.nio.file.Path;
 import java.util.Optional;
 
-class WorkRoomTest {
+class WorkDirectoryTest {
     private static final Path FOLDER = Path.of("/data");
 
     @Test
     void whatFitsIsNoShortage() {
-        assertEquals(Optional.empty(), new WorkRoom(FOLDER, 100, 100).shortage());
+        assertEquals(Optional.empty(), new WorkDirectory(FOLDER, 100, 100).shortage());
     }
 
     @Test
@@ -21,6 +21,6 @@ class WorkRoomTest {
                 Optional.of(
                         "not enough free space in /data: 100 bytes are needed, 99 are free;"
                                 + " name a directory on another disk with --work"),
-                new WorkRoom(FOLDER, 100, 99).shortage());
+                new WorkDirectory(FOLDER, 100, 99).shortage());
     }
 }

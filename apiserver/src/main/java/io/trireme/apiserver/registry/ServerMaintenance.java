@@ -33,8 +33,8 @@ import java.util.List;
  * that every cluster has and the server's own, names and APIServices of custom resources, remote
  * APIs, addresses of Services.
  */
-final class Upkeep implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Upkeep.class);
+final class ServerMaintenance implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ServerMaintenance.class);
 
     /** Three rounds within {@link ServerLease#TTL}, so that one may fail. */
     private static final Duration ROUND_PAUSE = Duration.ofSeconds(5);
@@ -66,7 +66,7 @@ final class Upkeep implements AutoCloseable {
     /** The ways to change an object. */
     record Writes(Creation creation, Updating updating, Deletion deletion) {}
 
-    Upkeep(Parts parts) {
+    ServerMaintenance(Parts parts) {
         this.parts = parts;
         var objects =
                 new SystemObjects(

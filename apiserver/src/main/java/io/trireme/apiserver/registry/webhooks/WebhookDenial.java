@@ -11,11 +11,11 @@ import tools.jackson.databind.JsonNode;
 import java.util.Optional;
 
 /** What a client is told when a webhook refuses its write: what the webhook says, and its name. */
-final class WebhookRefusal {
+final class WebhookDenial {
     private static final int CODE_MIN = 400;
     private static final int CODE_MAX = 599;
 
-    private WebhookRefusal() {}
+    private WebhookDenial() {}
 
     /**
      * @param status the webhook's explanation, any part of which may be missing

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /** What the door of a store answers, and to whom; all but its transport. */
-final class DoorServices {
+final class EtcdServices {
     private final Store store;
     private final EtcdConfig config;
     private final RecentStatus recent;
@@ -18,7 +18,7 @@ final class DoorServices {
     private final Access access;
     private final LongRunningCalls calls = new LongRunningCalls();
 
-    DoorServices(EtcdConfig config, Store store, InstantSource clock, LongSupplier nanoTime) {
+    EtcdServices(EtcdConfig config, Store store, InstantSource clock, LongSupplier nanoTime) {
         this.store = store;
         this.config = config;
         this.recent = new RecentStatus(store, System::nanoTime);
@@ -47,10 +47,10 @@ final class DoorServices {
     /** As gRPC wants them: the last one meets a call first. */
     List<ServerInterceptor> interceptors() {
         return List.of(
-                new AnswerBudget(config.limits().answerBytesMax()),
+                new ResponseBudget(config.limits().answerBytesMax()),
                 new RootRequirement(access),
                 new LeaderRequirement(store),
-                new LearnerRefusal(recent),
+                new LearnerFilter(recent),
                 new Credentials.Reader());
     }
 

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * Has a learner answer what etcd's do: serializable reads, its status, and a snapshot. Clients take
  * all else to another member; this one may lag far behind, and is not told when it is removed.
  */
-final class LearnerRefusal implements ServerInterceptor {
+final class LearnerFilter implements ServerInterceptor {
     private static final Set<MethodDescriptor<?, ?>> ANSWERED =
             Set.of(
                     KVGrpc.getRangeMethod(),
@@ -27,7 +27,7 @@ final class LearnerRefusal implements ServerInterceptor {
 
     private final Supplier<StoreStatus> status;
 
-    LearnerRefusal(Supplier<StoreStatus> status) {
+    LearnerFilter(Supplier<StoreStatus> status) {
         this.status = status;
     }
 

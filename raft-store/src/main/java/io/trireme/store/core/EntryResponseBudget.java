@@ -7,12 +7,12 @@ import io.trireme.store.KeyValue;
  * The room that is left for the answers to an entry of the log. Each member holds all of them at
  * once: it keeps them for who asks again, and the leader sends them.
  */
-final class AnswerRoom {
+final class EntryResponseBudget {
     private final long bytesMax;
     private final AnswerSpace space;
     private long bytesLeft;
 
-    AnswerRoom(long bytesMax) {
+    EntryResponseBudget(long bytesMax) {
         this(bytesMax, AnswerSpace.ENDLESS);
     }
 
@@ -20,7 +20,7 @@ final class AnswerRoom {
      * @param space what this room is a part of; only for what is no entry of the log, since members
      *     would differ by it
      */
-    AnswerRoom(long bytesMax, AnswerSpace space) {
+    EntryResponseBudget(long bytesMax, AnswerSpace space) {
         this.bytesMax = bytesMax;
         this.space = space;
         this.bytesLeft = bytesMax;

@@ -27,7 +27,7 @@ import java.util.Optional;
  * left that only they have. Once one is marked, no address of it is taken any more ({@link
  * ServiceRanges}), so what is seen then can only become less. The server whose store leads does it.
  */
-final class ServiceRangeUpkeep implements Chore {
+final class ServiceRangeMaintenance implements Chore {
     static final String FINALIZER = "networking.k8s.io/service-cidr-finalizer";
 
     /** The names under which Kubernetes owns these fields. */
@@ -43,7 +43,7 @@ final class ServiceRangeUpkeep implements Chore {
     private final Listing listing;
     private final Clock clock;
 
-    ServiceRangeUpkeep(
+    ServiceRangeMaintenance(
             Store store,
             Resource cidrs,
             Resource addresses,

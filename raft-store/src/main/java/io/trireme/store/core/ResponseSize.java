@@ -13,12 +13,12 @@ import java.util.OptionalLong;
  * How much a transaction is to answer, by the state before it; so one that asks for too much can be
  * refused before it does anything. What it writes itself and reads again is not in it.
  */
-final class AnswerSize {
+final class ResponseSize {
     private final PendingRows rows;
-    private final AnswerRoom room;
+    private final EntryResponseBudget room;
     private long bytes;
 
-    private AnswerSize(PendingRows rows, AnswerRoom room) {
+    private ResponseSize(PendingRows rows, EntryResponseBudget room) {
         this.rows = rows;
         this.room = room;
     }
@@ -29,8 +29,8 @@ final class AnswerSize {
      * @param plan one of which every read can be done
      * @return nothing if it is more than the whole room
      */
-    static OptionalLong of(TransactionPlan plan, PendingRows rows, AnswerRoom room) {
-        var size = new AnswerSize(rows, room);
+    static OptionalLong of(TransactionPlan plan, PendingRows rows, EntryResponseBudget room) {
+        var size = new ResponseSize(rows, room);
         try {
             size.add(plan);
             return OptionalLong.of(size.bytes);

@@ -7,7 +7,7 @@ import io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
 /** What an operator reads when a door gives no answer, or a refusal. */
-final class DoorClientsTest {
+final class EtcdClientsTest {
     @Test
     void aCallWithoutAnAnswerIsNoMatterOfChannels() {
         assertSaid(
@@ -25,6 +25,6 @@ final class DoorClientsTest {
     }
 
     private static void assertSaid(String words, Status status) {
-        assertEquals(words, DoorClients.sentence(status.asRuntimeException()));
+        assertEquals(words, EtcdClients.sentence(status.asRuntimeException()));
     }
 }

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * read until they are sent or their clients are gone. The last quarter is for small ones. What a
  * write answers counts, but is never refused, since it is done.
  */
-final class AnswerBudget implements ServerInterceptor {
+final class ResponseBudget implements ServerInterceptor {
     private static final long SMALL_BYTES_MAX = 1 << 20;
 
     /** Taken at once, so that a short answer changes only once what all calls share. */
@@ -33,7 +33,7 @@ final class AnswerBudget implements ServerInterceptor {
     private final long bytesMax;
     private final AtomicLong taken = new AtomicLong();
 
-    AnswerBudget(long bytesMax) {
+    ResponseBudget(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** All keys together take more than the three quarters that large answers may have. */
-class AnswerBudgetTest {
+class ResponseBudgetTest {
     private static final int KEYS = 7;
     private static final RangeRequest ALL =
             RangeRequest.newBuilder()

@@ -37,7 +37,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Methods that answer everybody, behind the refusal. */
-class LearnerRefusalTest {
+class LearnerFilterTest {
     private static final String WORDS = "etcdserver: rpc not supported for learner";
 
     private volatile StoreStatus.Role role = StoreStatus.Role.LISTENER;
@@ -52,7 +52,7 @@ class LearnerRefusalTest {
                         .addService(new Keys())
                         .addService(new Statuses())
                         .addService(new MemberLists())
-                        .intercept(new LearnerRefusal(this::status))
+                        .intercept(new LearnerFilter(this::status))
                         .build()
                         .start();
         channel = InProcessChannelBuilder.forName(name).build();

@@ -11,12 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-class RoundsTest {
+class MaintenanceLoopTest {
     @Test
     void theThreadEndsAfterARoundThatReturnsNoPause() throws Exception {
         var runs = new AtomicInteger();
         var thread = new CompletableFuture<Thread>();
-        Rounds.PacedRound round =
+        MaintenanceLoop.PacedTask round =
                 () -> {
                     thread.complete(Thread.currentThread());
                     return runs.incrementAndGet() < 3
@@ -24,7 +24,7 @@ class RoundsTest {
                             : Optional.empty();
                 };
         try (var _ =
-                Rounds.startPaced("test", Duration.ZERO, round, thread::completeExceptionally)) {
+                MaintenanceLoop.startPaced("test", Duration.ZERO, round, thread::completeExceptionally)) {
             assertTrue(thread.get(1, TimeUnit.MINUTES).join(Duration.ofMinutes(1)));
             assertEquals(3, runs.get());
         }

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param neededBytes what it takes at least
  * @param freeBytes what this user may still write there
  */
-record WorkRoom(Path folder, long neededBytes, long freeBytes) {
+record WorkDirectory(Path folder, long neededBytes, long freeBytes) {
     /** A sentence with a way out, if the work could not end well. */
     Optional<String> shortage() {
         return freeBytes >= neededBytes

@@ -25,8 +25,8 @@ import java.util.SequencedMap;
  * @param clusterId of the cluster
  * @param addresses by the server's name, in the order in which they are asked
  */
-record EtcdDoors(String clusterId, SequencedMap<String, HostPort> addresses, EtcdTls tls) {
-    EtcdDoors {
+record EtcdEndpoints(String clusterId, SequencedMap<String, HostPort> addresses, EtcdTls tls) {
+    EtcdEndpoints {
         addresses = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(addresses));
     }
 
@@ -35,7 +35,7 @@ record EtcdDoors(String clusterId, SequencedMap<String, HostPort> addresses, Etc
      *
      * @throws ConfigException if it has none, or a file of the client is missing
      */
-    static EtcdDoors of(LocalCluster cluster) {
+    static EtcdEndpoints of(LocalCluster cluster) {
         var doors = new LinkedHashMap<String, HostPort>();
         cluster.layout()
                 .servers()
@@ -44,7 +44,7 @@ record EtcdDoors(String clusterId, SequencedMap<String, HostPort> addresses, Etc
             throw new ConfigException(
                     "the cluster does not serve the etcd API yet; stop and start it");
         }
-        return new EtcdDoors(
+        return new EtcdEndpoints(
                 cluster.layout().clusterId(),
                 doors,
                 tls(cluster.etcdClient().require("stop and start the cluster to create it")));
@@ -55,7 +55,7 @@ record EtcdDoors(String clusterId, SequencedMap<String, HostPort> addresses, Etc
      *
      * @throws ConfigException if it has none, or a file of the client is missing
      */
-    static EtcdDoors of(ServerConfig config) {
+    static EtcdEndpoints of(ServerConfig config) {
         var door =
                 config.etcd()
                         .orElseThrow(
@@ -66,7 +66,7 @@ record EtcdDoors(String clusterId, SequencedMap<String, HostPort> addresses, Etc
         var doors = new LinkedHashMap<String, HostPort>();
         doors.put(config.name(), door.bind().reachedHere());
         Membership.etcdAddresses(config).forEach(doors::putIfAbsent);
-        return new EtcdDoors(
+        return new EtcdEndpoints(
                 config.clusterId(),
                 doors,
                 tls(
@@ -84,11 +84,11 @@ record EtcdDoors(String clusterId, SequencedMap<String, HostPort> addresses, Etc
     }
 
     /** The door of one server alone; empty if it is not known. */
-    Optional<EtcdDoors> only(String server) {
+    Optional<EtcdEndpoints> only(String server) {
         return Optional.ofNullable(addresses.get(server))
                 .map(
                         door ->
-                                new EtcdDoors(
+                                new EtcdEndpoints(
                                         clusterId, new LinkedHashMap<>(Map.of(server, door)), tls));
     }
 

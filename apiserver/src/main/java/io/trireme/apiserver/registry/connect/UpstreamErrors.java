@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** What is told of a status that another server answered with, in the words of Kubernetes. */
-final class OtherServersRefusal {
-    private OtherServersRefusal() {}
+final class UpstreamErrors {
+    private UpstreamErrors() {}
 
     /**
      * @param resource as it is called in messages, {@code pods/log}
