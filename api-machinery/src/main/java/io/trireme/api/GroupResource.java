@@ -2,7 +2,7 @@ package io.trireme.api;
 
 import static java.util.Objects.requireNonNull;
 
-/** A resource whatever its version; prints as messages name it: {@code deployments.apps}. */
+/** A resource without a version. It prints as in Kubernetes' messages: {@code deployments.apps}. */
 public record GroupResource(String group, String resource) {
     public GroupResource {
         requireNonNull(group, "group");

@@ -25,7 +25,7 @@ public record GroupVersion(String group, String version) {
         return new GroupVersionKind(group, version, kind);
     }
 
-    /** The form that an object's {@code apiVersion} has. */
+    /** Formats it as an object's {@code apiVersion}. */
     @Override
     public String toString() {
         return group.isEmpty() ? version : group + "/" + version;

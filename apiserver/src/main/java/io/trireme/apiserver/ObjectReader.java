@@ -50,7 +50,7 @@ public interface ObjectReader {
      */
     Optional<ObjectNode> find(GroupResource resource, String namespace, String name);
 
-    /** The resourceVersion of an object, whose body need not be read for it. */
+    /** The resourceVersion of an object, without reading its body. */
     default Optional<String> findVersion(GroupResource resource, String namespace, String name) {
         return find(resource, namespace, name)
                 .map(object -> object.at("/metadata/resourceVersion").asString(""));

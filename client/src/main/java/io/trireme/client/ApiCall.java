@@ -12,7 +12,7 @@ import java.util.TreeMap;
  *
  * @param pathAndQuery begins with a slash; already percent-encoded
  * @param headers names in lower case
- * @param body not to be changed by anyone; empty for none
+ * @param body must not be modified; empty for none
  */
 @SuppressWarnings("ArrayRecordComponent") // Compared by no one; a copy per request would cost.
 public record ApiCall(

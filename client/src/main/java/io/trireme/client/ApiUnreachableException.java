@@ -11,7 +11,7 @@ public final class ApiUnreachableException extends RuntimeException {
         this.outcomeUnknown = outcomeUnknown;
     }
 
-    /** The call surely had no effect: it was not sent, or only reads. */
+    /** The call had no effect: it was not sent, or is read-only. */
     public static ApiUnreachableException withoutEffect(String message, Throwable cause) {
         return new ApiUnreachableException(message, false, cause);
     }

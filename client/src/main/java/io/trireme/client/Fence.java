@@ -9,7 +9,7 @@ import static java.util.Objects.requireNonNull;
  * @param token the resourceVersion of the write that began the term
  */
 public record Fence(String namespace, String lease, String token) {
-    /** The request header that carries a fence; in lower case as all names of headers here. */
+    /** The request header that carries a fence, in lower case like all header names here. */
     public static final String HEADER = "trireme-fence";
 
     public Fence {
@@ -29,7 +29,7 @@ public record Fence(String namespace, String lease, String token) {
                 value.substring(semicolon + 1));
     }
 
-    /** The revision at which the term began: all that earlier leaders wrote is older. */
+    /** The revision at which the term began. All writes of earlier leaders are older. */
     public long begin() {
         return Long.parseLong(token);
     }

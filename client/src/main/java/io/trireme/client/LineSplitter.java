@@ -9,7 +9,7 @@ public final class LineSplitter {
     private byte[] piece = {};
     private int position;
 
-    /** Of a line whose end has not come yet. */
+    /** The start of an incomplete line. */
     private final ByteArrayOutputStream begun = new ByteArrayOutputStream();
 
     /**

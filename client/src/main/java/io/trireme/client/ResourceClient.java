@@ -183,7 +183,7 @@ public final class ResourceClient<T extends HasMetadata> {
         return delete(object, DeleteOptions.DEFAULT);
     }
 
-    /** {@link #delete(HasMetadata)} with other options beside the uid. */
+    /** {@link #delete(HasMetadata)} with options in addition to the UID precondition. */
     public boolean delete(T object, DeleteOptions options) throws InterruptedException {
         ObjectKey key = ObjectKey.of(object);
         try {
@@ -205,7 +205,7 @@ public final class ResourceClient<T extends HasMetadata> {
     }
 
     /**
-     * Deletes what the list would have returned.
+     * Deletes all objects that match the list options.
      *
      * @param namespace empty for all, where the server allows it
      */
@@ -216,8 +216,8 @@ public final class ResourceClient<T extends HasMetadata> {
     }
 
     /**
-     * POSTs an object to a subresource of another, such as {@code pods/eviction}; the answer is
-     * dropped.
+     * POSTs an object to a subresource of another, such as {@code pods/eviction}; the response is
+     * discarded.
      */
     public void createSubresource(ObjectKey key, String subresource, Object body)
             throws InterruptedException {

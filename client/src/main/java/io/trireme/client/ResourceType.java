@@ -81,7 +81,7 @@ public record ResourceType<T extends HasMetadata>(
         return URLEncoder.encode(part, UTF_8).replace("+", "%20");
     }
 
-    /** As messages name it: {@code deployments.apps}. */
+    /** The name in Kubernetes' messages: {@code deployments.apps}. */
     @Override
     public String toString() {
         return group.isEmpty() ? resource : resource + "." + group;

@@ -7,11 +7,11 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 /**
  * One event of a watch.
  *
- * @param object the new state; of a deletion the last state; of a bookmark only its resourceVersion
- *     and annotations have a meaning
+ * @param object the new state; for a deletion, the last state; for a bookmark, only the
+ *     resourceVersion and annotations are meaningful
  */
 public record WatchedEvent<T extends HasMetadata>(Kind kind, T object) {
-    /** What happened. */
+    /** The event type. */
     public enum Kind {
         ADDED,
         MODIFIED,

@@ -32,7 +32,7 @@ public final class ControllerManager implements AutoCloseable {
     private final List<Controller> controllers;
     private final LeaderElector elector;
 
-    /** On the Lease; those of a term have its fence, and recorders of their own. */
+    /** Records Events on the Lease. Each term has its own fenced recorders. */
     private final ApiEventRecorder events;
 
     private final StandbyQueues standby;
@@ -123,7 +123,8 @@ public final class ControllerManager implements AutoCloseable {
     }
 
     /**
-     * Hands leadership to another server, if one takes the Lease; see {@link LeaderElector#resign}.
+     * Transfers leadership to another server, if one takes the Lease; see {@link
+     * LeaderElector#resign}.
      */
     public void resign() {
         elector.resign();

@@ -38,7 +38,7 @@ public record ControllerManagerConfig(
     }
 
     /**
-     * Which controllers run.
+     * The selection of controllers and their concurrency.
      *
      * @param disabled the names of those that do not run
      * @param workers the number of keys that one controller syncs concurrently
@@ -63,7 +63,7 @@ public record ControllerManagerConfig(
     }
 
     /**
-     * What controllers distribute, allocate and sign with.
+     * The CA certificates, address ranges and signers that controllers use.
      *
      * @param rootCertificates PEM of the CA that signs the API server's certificate
      * @param network the address ranges

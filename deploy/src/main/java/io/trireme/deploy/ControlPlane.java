@@ -266,12 +266,12 @@ public final class ControlPlane implements AutoCloseable {
                                         cause)));
     }
 
-    /** A server that cannot fill its roles must not look healthy, nor keep their Leases. */
+    /** A server whose components have failed must not appear healthy or keep their Leases. */
     private void roleStopped(String what, Throwable cause) {
         fault.complete(new RoleStoppedException(what, cause));
     }
 
-    /** Of the controllers, but for their election. */
+    /** The controller manager's configuration, except for its leader election. */
     private static ControllerManagerConfig controllerConfig(
             ServerConfig config, TokenIssuer issuer, InstantSource clock) throws IOException {
         Optional<CertificateSigner> certificates =

@@ -27,11 +27,11 @@ import java.util.random.RandomGenerator;
 public final class LeaderElector implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaderElector.class);
 
-    /** Of {@link #close}, whether the elector's thread can still end. */
+    /** The interval at which {@link #close} checks whether the elector's thread can still exit. */
     private static final Duration LOOK_PERIOD = Duration.ofMillis(200);
 
     /**
-     * What the last step left, for readers on other threads.
+     * The state after the last step, for readers on other threads.
      *
      * @param changedAt when the Lease was last seen to change
      */
@@ -172,7 +172,7 @@ public final class LeaderElector implements AutoCloseable {
         return false;
     }
 
-    /** A leader whose thread ended would never stop its work: gives the term up and goes on. */
+    /** Ends the term and continues. If the thread exited, the leader's work would never stop. */
     private void recover(Throwable fault) {
         log.atError()
                 .addKeyValue("lease", config.leaseName())
@@ -260,7 +260,10 @@ public final class LeaderElector implements AutoCloseable {
         }
     }
 
-    /** Whether the listener ends the process: that call waits for the hooks, and never returns. */
+    /**
+     * Whether the listener is exiting the process. That call waits for the shutdown hooks and never
+     * returns.
+     */
     private boolean exits() {
         return Arrays.stream(thread.getStackTrace())
                 .anyMatch(

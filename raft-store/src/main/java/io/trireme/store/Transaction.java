@@ -68,7 +68,7 @@ public record Transaction(List<Compare> compares, List<Operation> then, List<Ope
                                 });
     }
 
-    /** Refuses operations of which two would write the same key. */
+    /** Rejects operations that would write the same key twice. */
     private static void requireApart(List<Operation> operations) {
         // One operation cannot conflict with itself, and a nested transaction has been checked.
         if (operations.size() > 1) {
@@ -88,9 +88,9 @@ public record Transaction(List<Compare> compares, List<Operation> then, List<Ope
         return deepest + 1;
     }
 
-    /** What operations that may run together write. */
+    /** The writes of operations that may run together. */
     private record Writes(TreeSet<Bytes> puts, List<KeyRange> deletes) {
-        /** Refuses operations of which two would write the same key. */
+        /** Rejects operations that would write the same key twice. */
         static Writes of(List<Operation> operations) {
             var all = new Writes(new TreeSet<>(), new ArrayList<>());
             for (Operation operation : operations) {

@@ -55,7 +55,7 @@ public final class QueryParameters {
         return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
     }
 
-    /** As it was sent, without the question mark. */
+    /** The raw query, without the question mark. */
     public String raw() {
         return raw;
     }

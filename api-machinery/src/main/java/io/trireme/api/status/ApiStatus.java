@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A failure as the API answers it: {@code kind: Status, status: Failure}.
+ * An API error response: {@code kind: Status, status: Failure}.
  *
  * @param code the HTTP status
  * @param reason Kubernetes' machine-readable reason, empty where it sends none
- * @param details what it is about, where that is known
+ * @param details the affected object and the causes, if known
  */
 public record ApiStatus(int code, String reason, String message, Optional<Details> details) {
     /**
@@ -54,9 +54,9 @@ public record ApiStatus(int code, String reason, String message, Optional<Detail
     }
 
     /**
-     * 403, as Kubernetes' NewForbidden words it.
+     * 403, with the message of Kubernetes' NewForbidden.
      *
-     * @param resource empty for paths that are no resources
+     * @param resource empty for non-resource paths
      * @param name empty for a collection
      */
     public static ApiStatus forbidden(
@@ -73,7 +73,7 @@ public record ApiStatus(int code, String reason, String message, Optional<Detail
                         new Details(name, resource.group(), resource.resource(), "", causes, 0)));
     }
 
-    /** 404 of a path below {@code /api} or {@code /apis} that names nothing. */
+    /** 404 for an unknown path below {@code /api} or {@code /apis}. */
     public static ApiStatus unknownResource() {
         return bare(404, "NotFound", "the server could not find the requested resource");
     }
@@ -85,7 +85,7 @@ public record ApiStatus(int code, String reason, String message, Optional<Detail
                 "the server does not allow this method on the requested resource");
     }
 
-    /** A failure whose details are there but empty. */
+    /** A failure whose details are present but empty. */
     public static ApiStatus bare(int code, String reason, String message) {
         return new ApiStatus(code, reason, message, about(new GroupResource("", ""), ""));
     }
@@ -112,7 +112,7 @@ public record ApiStatus(int code, String reason, String message, Optional<Detail
                 Optional.of(new Details("", "", "", "", List.of(new Cause("", message, "")), 0)));
     }
 
-    /** 503 of another server than this one, which need not come back soon. */
+    /** 503 without Retry-After, for a backend that may stay unavailable. */
     public static ApiStatus unavailable(String message) {
         return new ApiStatus(503, "ServiceUnavailable", message, Optional.empty());
     }
@@ -126,12 +126,12 @@ public record ApiStatus(int code, String reason, String message, Optional<Detail
                 Optional.of(new Details("", "", "", "", List.of(), retryAfterSeconds)));
     }
 
-    /** 410: the asked resourceVersion is gone. */
+    /** 410: the requested resourceVersion is too old. */
     public static ApiStatus expired(String message) {
         return new ApiStatus(410, "Expired", message, Optional.empty());
     }
 
-    /** 422 of one or more field errors; {@code kind} and {@code group} name the object's type. */
+    /** 422 for one or more field errors; {@code kind} and {@code group} name the object's type. */
     public static ApiStatus invalid(
             String group, String kind, String name, List<FieldError> errors) {
         String qualified = group.isEmpty() ? kind : kind + "." + group;

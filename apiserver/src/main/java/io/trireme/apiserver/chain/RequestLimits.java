@@ -6,7 +6,7 @@ import java.time.Duration;
  * The concurrency limits of a server. The first three numbers are added up to the seats that API
  * Priority and Fairness divides among the priority levels; none is a limit by itself.
  *
- * @param watchesMax concurrent watches and streams; nodes have as many again
+ * @param watchesMax concurrent watches and streams; nodes have a separate limit of the same size
  * @param requestMax how long a request other than a watch may take until its reply begins
  */
 public record RequestLimits(

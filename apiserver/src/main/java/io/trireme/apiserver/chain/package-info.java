@@ -1,6 +1,6 @@
 /**
- * The request path before the registry, one class a step: request info, authentication, audit,
- * impersonation, flow control, authorization, then the handler that answers.
+ * The request path before the registry, one class per step: request info, authentication, audit,
+ * impersonation, flow control, authorization, then the handler.
  *
  * <p>{@link io.trireme.apiserver.chain.RequestChain} shows the order. Steps run on the request's
  * virtual thread.

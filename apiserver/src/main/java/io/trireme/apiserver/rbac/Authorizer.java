@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * allowed. Otherwise the first link that allows or denies decides.
  */
 public final class Authorizer {
-    /** Open to all, as by Kubernetes' --authorization-always-allow-paths. */
+    /** Paths that anyone may access, as with Kubernetes' --authorization-always-allow-paths. */
     private static final Set<String> ALWAYS_ALLOWED = Set.of("/healthz", "/livez", "/readyz");
 
     private final Supplier<RbacPolicy> policy;
@@ -39,7 +39,7 @@ public final class Authorizer {
      * A chain of RBAC alone.
      *
      * @param loaded whether the stored roles are known; until then a caller gets 503 instead of
-     *     403, which a client would take for final
+     *     403, which a client would not retry
      */
     public Authorizer(RbacIndex index, BooleanSupplier loaded) {
         this(index::policy, loaded, List::of);
@@ -52,7 +52,7 @@ public final class Authorizer {
         this.links = List.copyOf(chain.apply(request -> policy.get().decide(request)));
     }
 
-    /** Decides by what was stored at one moment. */
+    /** Creates an authorizer for a fixed snapshot of the policy. */
     public static Authorizer of(RbacPolicy policy) {
         return new Authorizer(() -> policy, () -> true, List::of);
     }

@@ -26,7 +26,7 @@ public final class RbacPolicy {
     /**
      * A binding.
      *
-     * @param order bindings are asked in this order: those of the cluster first, then by name
+     * @param order the evaluation order: ClusterRoleBindings first, then by name
      * @param namespace empty for a ClusterRoleBinding
      * @param subject as messages show it
      */
@@ -84,7 +84,7 @@ public final class RbacPolicy {
         return rules.stream().distinct().toList();
     }
 
-    /** Follows selectors through roles that aggregate themselves (admin takes in edit). */
+    /** Resolves aggregation rules transitively (admin includes edit). */
     private static void collectAggregated(
             ObjectNode role, List<ObjectNode> all, List<PolicyRule> into, List<String> seen) {
         for (var selector : role.path("aggregationRule").path("clusterRoleSelectors")) {

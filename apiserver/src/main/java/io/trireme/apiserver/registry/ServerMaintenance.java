@@ -29,9 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a server does of its own accord, by loops that go on whatever the others do: the objects
- * that every cluster has and the server's own, names and APIServices of custom resources, remote
- * APIs, addresses of Services.
+ * A server's independent maintenance loops: bootstrap objects, the server's own objects, names and
+ * APIServices of custom resources, aggregated API checks, and Service addresses.
  */
 final class ServerMaintenance implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServerMaintenance.class);

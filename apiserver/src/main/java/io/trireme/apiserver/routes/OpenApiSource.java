@@ -16,7 +16,7 @@ public interface OpenApiSource {
     /** The v2 document in protobuf, as client-go loads it. */
     byte[] v2Protobuf();
 
-    /** What custom resources add to the v2 document; the same list until they change. */
+    /** The custom resources' parts of the v2 document; the same list until they change. */
     default List<V2Fragment> customV2() {
         return List.of();
     }

@@ -195,7 +195,7 @@ public final class ApiServer implements AutoCloseable {
         return failing;
     }
 
-    /** What every cluster has of the kinds that are served. */
+    /** The bootstrap objects of the served kinds. */
     private static List<BootstrapPlan> plans(
             ApiServerConfig config, Set<GroupResource> served, ApiServerParts parts) {
         return Stream.of(
@@ -268,7 +268,7 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    /** Where the server listens, with the real port. */
+    /** The listen address, with the bound port. */
     public InetSocketAddress address() {
         return http.address();
     }

@@ -1,5 +1,6 @@
 /**
- * A kubelet for tests, which speaks the real streams: TLS with client certificates, WebSocket in
- * Kubernetes' versions 4 and 5, SPDY/3.1, and SPDY within a WebSocket. Its containers are made up.
+ * A kubelet for tests, which implements the real streaming protocols: TLS with client certificates,
+ * WebSocket in Kubernetes' versions 4 and 5, SPDY/3.1, and SPDY within a WebSocket. Its containers
+ * are simulated.
  */
 package io.trireme.apiserver.kubelet;

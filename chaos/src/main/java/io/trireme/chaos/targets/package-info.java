@@ -1,5 +1,5 @@
 /**
- * The clusters that a run can test, and the ways to harm and repair them: signals and the {@code
+ * The clusters that a run can test, and their fault injection and repair: signals and the {@code
  * trireme} launcher for a local cluster, and the user's commands for real machines.
  *
  * <p>An action ignores interrupts and always has a timeout, so a repair never overtakes the fault

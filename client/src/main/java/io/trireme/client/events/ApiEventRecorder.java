@@ -49,12 +49,12 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
     private static final int MESSAGE_LENGTH_MAX = 1024;
 
-    /** What the writer takes from its queue. */
+    /** An item in the writer's queue. */
     private sealed interface Entry {}
 
     private record Pending(ObjectReference about, Note note, Instant at) implements Entry {}
 
-    /** Nothing comes after it. */
+    /** The end-of-queue marker. */
     private record End() implements Entry {}
 
     private final ResourceClient<Event> events;
@@ -68,7 +68,7 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
 
     private volatile boolean closed;
 
-    /** The writer's. */
+    /** Used only by the writer thread. */
     private long lastNanos;
 
     private ApiEventRecorder(
@@ -308,7 +308,7 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
         }
     }
 
-    /** Returns false if the writer has not come to the end. */
+    /** Returns false if the writer has not finished. */
     private boolean flush(Duration limit) throws InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
         return writer.join(Duration.ZERO)

@@ -31,15 +31,15 @@ import javax.net.ssl.SSLHandshakeException;
  * {@link ServerChoice}).
  */
 public final class HttpTransport implements ApiTransport {
-    /** Makes an answer of a response whose head is there, until a deadline. */
+    /** Reads a response whose headers have arrived, within a deadline. */
     @FunctionalInterface
     private interface Reading<B, R> {
         R read(HttpResponse<B> response, long deadline) throws IOException, InterruptedException;
     }
 
     /**
-     * How often a read is tried whose connection breaks: a single address may be a balancer's, with
-     * other servers behind it.
+     * The number of attempts for a read whose connection breaks. A single address may be a load
+     * balancer with other servers behind it.
      */
     private static final int READS_MIN = 2;
 
@@ -110,9 +110,7 @@ public final class HttpTransport implements ApiTransport {
                 describe(call, (first + count - 1) % count, last), last);
     }
 
-    /**
-     * On the caller's thread: no pool that others may keep busy stands between it and the answer.
-     */
+    /** Runs on the caller's thread, so a busy shared pool cannot delay the response. */
     private <B> HttpResponse<B> awaitHead(ApiCall call, int index, BodyHandler<B> handler)
             throws IOException, InterruptedException {
         var wait = choice.begin(index, System.nanoTime());

@@ -53,8 +53,8 @@ public final class ObjectCodec {
     }
 
     /**
-     * Half of an object's bytes, which nothing here reads; a write without them leaves them as the
-     * server has them.
+     * Managed fields are half of an object's bytes and are unused here. A write that omits them
+     * leaves them unchanged on the server.
      */
     @JsonIgnoreProperties("managedFields")
     private interface ManagedFieldsIgnored {}

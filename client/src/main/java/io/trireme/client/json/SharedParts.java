@@ -26,26 +26,26 @@ public final class SharedParts {
     /** Golden ratio: spreads hashes that differ in few bits. */
     private static final int SPREAD = 0x9E3779B9;
 
-    /** Grows with what comes: of most kinds a cluster has few objects, or none. */
+    /** Grows on demand, because most kinds have few objects or none. */
     private int slotBits = SLOT_BITS_MIN;
 
     private Object[] slots = new Object[1 << SLOT_BITS_MIN];
     private int[] hashes = new int[1 << SLOT_BITS_MIN];
 
     /**
-     * Whether the part in a slot was met again since another wanted the slot: then it stays. Most
-     * parts come once, and would soon have driven out all that is worth sharing.
+     * Whether a slot's part had a hit since the last collision, which protects it from eviction.
+     * Most parts occur once, and would otherwise evict those that are worth sharing.
      */
     private boolean[] metAgain = new boolean[1 << SLOT_BITS_MIN];
 
-    /** Parts that wanted a slot since there are so many. */
+    /** The number of misses since the table last grew. */
     private int wanted;
 
     private final Map<Class<?>, FieldsInUse> fieldsByClass = new HashMap<>();
 
     /**
-     * Of what {@link #shared} returned last. Made from the hashes of its parts on the way up, so
-     * that each is looked at once; {@code hashCode} would go down again at every level.
+     * The hash of the last result of {@link #shared}. It is computed bottom-up, so each part is
+     * visited once; {@code hashCode} would recurse again at every level.
      */
     private int hash;
 
@@ -126,7 +126,7 @@ public final class SharedParts {
         return element == null ? null : shared(element);
     }
 
-    /** What holds a uid or an address is equal to nothing else; its parts may be. */
+    /** A value with a uid or an address is unique, but its parts may be shared. */
     private static boolean isOnesOwn(Object model) {
         return model instanceof ObjectMeta || model.getClass().getSimpleName().endsWith("Status");
     }

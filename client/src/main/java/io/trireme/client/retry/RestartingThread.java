@@ -18,7 +18,7 @@ public final class RestartingThread {
     private static final Duration PAUSE_MIN = Duration.ofMillis(100);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
 
-    /** Work that went on for longer had recovered. */
+    /** Work that ran for longer than this is considered recovered. */
     private static final Duration RECOVERED = Duration.ofMinutes(1);
 
     /** The work, which must be able to resume after a failure at any point. */

@@ -33,6 +33,6 @@
  *
  * {@link SchedulerPolicy} holds the profiles and {@link Extender}s. {@link PluginRegistry} knows
  * the plugins, their extension points and the default profile. {@link SchedulerObserver} receives
- * what metrics are made of.
+ * the measurements for metrics.
  */
 package io.trireme.scheduler.framework;

@@ -20,10 +20,10 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Where a cluster's store answers etcd's clients, and with what they are let in.
+ * The etcd API endpoints of a cluster, and the client credentials for them.
  *
  * @param clusterId of the cluster
- * @param addresses by the server's name, in the order in which they are asked
+ * @param addresses by the server's name, in the order in which they are tried
  */
 record EtcdEndpoints(String clusterId, SequencedMap<String, HostPort> addresses, EtcdTls tls) {
     EtcdEndpoints {

@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Where a command works, and whether there is room for it.
+ * A command's work directory and its free space.
  *
- * @param neededBytes what it takes at least
- * @param freeBytes what this user may still write there
+ * @param neededBytes the minimum space that the command needs
+ * @param freeBytes the space available to this user
  */
 record WorkDirectory(Path folder, long neededBytes, long freeBytes) {
-    /** A sentence with a way out, if the work could not end well. */
+    /** An error message with a remedy, if there is too little free space. */
     Optional<String> shortage() {
         return freeBytes >= neededBytes
                 ? Optional.empty()

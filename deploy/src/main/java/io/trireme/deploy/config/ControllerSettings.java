@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Which controllers run, and their timeouts and rates. The keys have the names and meanings of
+ * The enabled controllers, and their timeouts and rates. The keys have the names and meanings of
  * kube-controller-manager's options. Use the same values on all servers, because any of them may
  * lead.
  *

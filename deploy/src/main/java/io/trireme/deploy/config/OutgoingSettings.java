@@ -13,13 +13,13 @@ public record OutgoingSettings(List<String> allowed, List<String> kubeletAddress
     static final String ALLOWED = "allowed-destinations";
     static final String ADDRESS_TYPES = "kubelet-preferred-address-types";
 
-    /** This machine alone. */
+    /** Loopback destinations only. */
     private static final List<String> LOOPBACK = List.of("127.0.0.0/8", "::1/128");
 
     private static final List<String> TYPES =
             List.of("Hostname", "InternalDNS", "InternalIP", "ExternalDNS", "ExternalIP");
 
-    /** What a network looks like; whether it is one is found out where it is used. */
+    /** The syntax of a CIDR. It is fully validated where it is used. */
     private static final String NETWORK = "[0-9a-fA-F:.]+(/[0-9]{1,3})?";
 
     public OutgoingSettings {

@@ -81,10 +81,10 @@ public record ServerConfig(
 
     public static final String SERVICE_CIDR_DEFAULT = "10.0.0.0/24";
 
-    /** What {@code deploy/three-nodes/server.yaml} comes with. */
+    /** The placeholder in {@code deploy/three-nodes/server.yaml}. */
     private static final String CLUSTER_ID_PLACEHOLDER = "00000000-0000-0000-0000-000000000000";
 
-    /** A server's own parts and its peers need some. */
+    /** The server's own components and its peers need connections too. */
     private static final int CONNECTIONS_LOWEST = 100;
 
     /** Kubernetes' largest clusters have 5,000 nodes, which one server may have to serve. */

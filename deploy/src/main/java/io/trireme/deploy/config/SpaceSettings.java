@@ -18,7 +18,7 @@ public record SpaceSettings(
     private static final long QUOTA_DEFAULT = 2L << 30;
     private static final long REVISIONS_MAX = 1_000_000_000_000L;
 
-    /** What a Kubernetes API server does with its etcd. */
+    /** The default of kube-apiserver's etcd compaction. */
     private static final Duration AGE_DEFAULT = Duration.ofMinutes(5);
 
     private static final Duration AGE_MIN = Duration.ofSeconds(1);

@@ -140,7 +140,7 @@ public final class EmbeddedControlPlane implements AutoCloseable {
         }
     }
 
-    /** A controller makes this account, when all else is there; no pod is admitted before. */
+    /** A controller creates this account at the end of startup; pods are rejected until then. */
     private static boolean ready(ResourceClient<ServiceAccount> accounts)
             throws InterruptedException {
         try {

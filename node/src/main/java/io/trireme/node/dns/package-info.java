@@ -3,7 +3,7 @@
  * caching forwarder for all other names.
  *
  * <p>All sockets, the cache and the forwarder belong to one event loop, so they need no locks. One
- * virtual thread does what blocks: it runs {@code ip} and {@code nft} and reads resolv.conf.
+ * virtual thread does the blocking work: it runs {@code ip} and {@code nft} and reads resolv.conf.
  *
  * <p>The sockets are bound only while the informers are synced. The kernel takes an unbound port as
  * the sign to pass queries to other nodes; see {@code FailoverRules}.

@@ -1,2 +1,2 @@
-/** The threads and timers that the agent's loops are made of. */
+/** The threads and timers of the agent's loops. */
 package io.trireme.node.task;

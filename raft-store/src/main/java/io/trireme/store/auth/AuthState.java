@@ -19,7 +19,7 @@ public final class AuthState implements AuthView {
     private final NavigableMap<String, AuthUser> users;
     private final NavigableMap<String, AuthRole> roles;
 
-    /** Worked out when somebody asks. */
+    /** Computed on demand. */
     private final ConcurrentHashMap<String, Grants> grants = new ConcurrentHashMap<>();
 
     /**

@@ -4,8 +4,8 @@ import io.trireme.store.AnswerSpace;
 import io.trireme.store.KeyValue;
 
 /**
- * The room that is left for the answers to an entry of the log. Each member holds all of them at
- * once: it keeps them for who asks again, and the leader sends them.
+ * The remaining memory budget for the responses to one log entry. Each member holds all of them at
+ * once: it keeps them for retries, and the leader sends them.
  */
 final class EntryResponseBudget {
     private final long bytesMax;

@@ -10,8 +10,8 @@ import io.trireme.store.StoreException;
 import java.util.OptionalLong;
 
 /**
- * How much a transaction is to answer, by the state before it; so one that asks for too much can be
- * refused before it does anything. What it writes itself and reads again is not in it.
+ * The size of a transaction's response, computed from the state before it, so that an oversized one
+ * is rejected before it has any effect. Reads of its own writes are not included.
  */
 final class ResponseSize {
     private final PendingRows rows;

@@ -49,7 +49,7 @@ public record SpaceQuota(long bytes) {
         }
     }
 
-    /** From this on, history is given up: three quarters. */
+    /** The usage at which history is compacted: three quarters of the quota. */
     private boolean isNear(StateSpace space) {
         return space.inUseBytes() >= bytes / 4 * 3;
     }
@@ -58,17 +58,17 @@ public record SpaceQuota(long bytes) {
         return space.inUseBytes() >= bytes;
     }
 
-    /** Well below the quota, so that an alarm that ends does not begin again at once. */
+    /** Well below the quota, so that a cleared alarm is not raised again at once. */
     private boolean isClear(StateSpace space) {
         return space.inUseBytes() < bytes / 10 * 9;
     }
 
-    /** Whether it pays to give history up before the quota is reached: a sixteenth. */
+    /** Whether history is worth compacting early: it takes at least a sixteenth of the quota. */
     private boolean hasMuchHistory(StateSpace space) {
         return space.historyBytes() >= bytes / 16;
     }
 
-    /** Whether the quota is the cause; an alarm that somebody else wants says nothing of space. */
+    /** Whether the quota caused the alarm; a manual alarm is unrelated to space. */
     private static boolean isOwn(Alarm alarm) {
         return alarm.kind() == Alarm.Kind.NO_SPACE;
     }

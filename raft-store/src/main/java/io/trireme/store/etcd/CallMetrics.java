@@ -141,7 +141,7 @@ public final class CallMetrics {
         };
     }
 
-    /** Is told of one call by the transport, which also knows how clients leave. */
+    /** Traces one call in the transport, which also sees client disconnects. */
     private final class Call extends ServerStreamTracer {
         private final Counts counts;
 

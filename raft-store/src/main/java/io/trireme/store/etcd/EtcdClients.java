@@ -10,7 +10,7 @@ import io.trireme.store.tls.PemStreams;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
-/** What the clients of a member's door have in common. */
+/** Code shared by the clients of a member's etcd API. */
 final class EtcdClients {
     private EtcdClients() {}
 

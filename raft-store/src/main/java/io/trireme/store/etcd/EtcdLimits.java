@@ -28,7 +28,7 @@ public record EtcdLimits(
     /** The highest request limit at which a write, with the log's overhead, fits into an entry. */
     public static final int REQUEST_BYTES_LIMIT = 3 << 20;
 
-    /** Requests up to so many times too large are read, to be refused in etcd's words. */
+    /** Requests up to this multiple of the limit are read, and rejected with etcd's message. */
     private static final int READ_ANYWAY = 8;
 
     public static final EtcdLimits DEFAULT =

@@ -30,7 +30,7 @@ import javax.net.ssl.SSLException;
 public final class EtcdServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
 
-    /** As often as etcd lets clients ask whether the connection stands. */
+    /** The minimum interval between a client's keepalive pings, as in etcd. */
     private static final long PING_SECONDS_MIN = 5;
 
     private static final long CLOSE_SECONDS_MAX = 2;
@@ -104,7 +104,7 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    /** gRPC wraps what the system said. */
+    /** Unwraps the operating system's error from gRPC's exception. */
     private static IOException cause(IOException failure) {
         return failure.getCause() instanceof IOException inner ? cause(inner) : failure;
     }

@@ -8,7 +8,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** What the door of a store answers, and to whom; all but its transport. */
+/** The services and access checks of the etcd API, without its transport. */
 final class EtcdServices {
     private final Store store;
     private final EtcdConfig config;

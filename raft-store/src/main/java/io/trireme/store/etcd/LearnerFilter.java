@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Has a learner answer what etcd's do: serializable reads, its status, and a snapshot. Clients take
- * all else to another member; this one may lag far behind, and is not told when it is removed.
+ * An interceptor that limits a learner to the calls that etcd's learners serve: serializable reads,
+ * status and snapshots. Clients send other calls to another member, because a learner may lag far
+ * behind and is not notified of its removal.
  */
 final class LearnerFilter implements ServerInterceptor {
     private static final Set<MethodDescriptor<?, ?>> ANSWERED =

@@ -17,9 +17,9 @@ import io.trireme.store.etcd.wire.KVGrpc;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds what the answers to all reads of keys take together, from the moment at which they are
- * read until they are sent or their clients are gone. The last quarter is for small ones. What a
- * write answers counts, but is never refused, since it is done.
+ * The memory budget for all range responses, from the read until they are sent or the client
+ * disconnects. The last quarter is reserved for small responses. A write's response is charged but
+ * never rejected, because the write is already applied.
  */
 final class ResponseBudget implements ServerInterceptor {
     private static final long SMALL_BYTES_MAX = 1 << 20;

@@ -1,5 +1,5 @@
 /**
- * A store in memory, for tests of what is built on the store: the same state core and the same
+ * An in-memory store, for tests of code that uses the store: the same state core and the same
  * watches as the replicated store, without Raft and without a disk. Calls apply under one lock, on
  * the caller's thread.
  */

@@ -12,19 +12,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Does a member's upkeep again and again, on a virtual thread of its own, until it is closed. What
- * a round throws is a fault of the member and ends the rounds: it would seem well, and its leases,
- * say, would last for ever.
+ * A periodic task of a member, which runs on its own virtual thread until it is closed. An
+ * exception stops the loop and is a fault of the member. Otherwise the member would appear healthy
+ * while, for example, its leases never expire.
  */
 final class MaintenanceLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MaintenanceLoop.class);
 
-    /** What is done each time. */
+    /** One iteration. */
     interface Task {
         void run() throws InterruptedException;
     }
 
-    /** A round that returns the pause before the next one, or empty if it was the last. */
+    /** An iteration that returns the pause before the next one, or empty if it was the last. */
     interface PacedTask {
         Optional<Duration> run() throws InterruptedException;
     }
@@ -41,10 +41,10 @@ final class MaintenanceLoop implements AutoCloseable {
     }
 
     /**
-     * Begins, with a pause.
+     * Starts the loop, which pauses first.
      *
      * @param name of the thread
-     * @param pause before each round
+     * @param pause before each iteration
      */
     static MaintenanceLoop start(String name, Duration pause, Task round, Consumer<Throwable> onFault) {
         return startPaced(
@@ -79,7 +79,7 @@ final class MaintenanceLoop implements AutoCloseable {
         }
     }
 
-    /** The round that is under way goes on to its end; nobody waits for it. */
+    /** Stops the loop after the current iteration, without waiting for it. */
     @Override
     public void close() {
         closed.countDown();

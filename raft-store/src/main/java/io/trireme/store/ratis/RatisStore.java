@@ -78,7 +78,7 @@ import javax.net.ssl.SSLException;
 public final class RatisStore implements Store {
     private static final Logger LOG = LoggerFactory.getLogger(RatisStore.class);
 
-    /** While an answer is sent it is there up to three times. */
+    /** Up to three copies of a response are in memory while it is sent. */
     private static final long ANSWER_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
     private final StoreConfig config;

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  * Members that were not detect it when they compare their hashes.
  */
 public final class RestoredMember {
-    /** The term and the entry that the checkpoint stands for; the log goes on behind it. */
+    /** The checkpoint's term and index; the log continues after it. */
     private static final TermIndex BASE = TermIndex.valueOf(1, 1);
 
     private static final int BATCH_BYTES = 4 << 20;
@@ -50,9 +50,7 @@ public final class RestoredMember {
     private final StoreConfig config;
     private final DataFolder folder;
 
-    /**
-     * @param config with the folder in which the member's is built
-     */
+    /** @param config with the temporary directory as its data directory */
     private RestoredMember(StoreConfig config) {
         this.config = config;
         this.folder = DataFolder.open(config);
@@ -127,7 +125,7 @@ public final class RestoredMember {
         }
     }
 
-    /** The rows are built aside, since the member takes the checkpoint in place of missing ones. */
+    /** Builds the rows in a separate directory; a member without rows loads the checkpoint. */
     private BackupSummary fill(Snapshots snapshots, Path file, Revision first) throws IOException {
         BackupSummary summary;
         try (var rows = RocksRows.open(folder.stateNew(), folder.library(), config.limits())) {
@@ -194,7 +192,7 @@ public final class RestoredMember {
             begin();
         }
 
-        /** Seeds read nothing back, so the view they are laid over may be closed. */
+        /** Seeds read nothing back, so their underlying view may be closed. */
         private void begin() {
             try (RowView view = rows.view()) {
                 batch = new PendingRows(view);

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class LabelledMetrics implements MetricSource {
     private final List<Metric> metrics = new CopyOnWriteArrayList<>();
 
-    /** Something that prints itself. */
+    /** A metric that writes its own samples. */
     private interface Metric {
         void print(PrometheusText text);
     }

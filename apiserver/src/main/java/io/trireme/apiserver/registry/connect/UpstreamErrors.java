@@ -6,7 +6,7 @@ import io.trireme.api.text.GoText;
 import java.util.List;
 import java.util.Optional;
 
-/** What is told of a status that another server answered with, in the words of Kubernetes. */
+/** Kubernetes' error messages for another server's response status. */
 final class UpstreamErrors {
     private UpstreamErrors() {}
 

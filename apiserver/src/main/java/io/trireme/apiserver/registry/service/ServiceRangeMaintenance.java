@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Says which ServiceCIDRs are ready, and keeps those that are being deleted until no address is
- * left that only they have. Once one is marked, no address of it is taken any more ({@link
- * ServiceRanges}), so what is seen then can only become less. The server whose store leads does it.
+ * The task that marks ServiceCIDRs ready, and keeps a terminating one while an allocated address is
+ * in no other range. A terminating range gets no new allocations ({@link ServiceRanges}), so its
+ * usage can only fall. It runs on the Raft leader.
  */
 final class ServiceRangeMaintenance implements Chore {
     static final String FINALIZER = "networking.k8s.io/service-cidr-finalizer";

@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.util.Optional;
 
-/** What a client is told when a webhook refuses its write: what the webhook says, and its name. */
+/** The error for a write that a webhook denies, with the webhook's name and message. */
 final class WebhookDenial {
     private static final int CODE_MIN = 400;
     private static final int CODE_MAX = 599;
