@@ -56,7 +56,7 @@ record TokenKey(String id, TokenAlgorithm algorithm, PublicKey key) {
                             .put("alg", algorithm.name())
                             .put("x", base64(padded(ec.getW().getAffineX())))
                             .put("y", base64(padded(ec.getW().getAffineY())));
-            default -> throw new IllegalStateException("unsupported JSON Web Key type " + key.getAlgorithm());
+            default -> throw new IllegalStateException("unknown key type " + key.getAlgorithm());
         }
         return web;
     }

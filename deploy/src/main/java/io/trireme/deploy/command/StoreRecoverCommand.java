@@ -156,7 +156,10 @@ public final class StoreRecoverCommand implements Callable<Integer> {
     }
 
     private void explain(
-            Path data, SurvivingMember survivor, SurvivingMember.Content content, WorkDirectory room) {
+            Path data,
+            SurvivingMember survivor,
+            SurvivingMember.Content content,
+            WorkDirectory room) {
         PrintWriter out = spec.commandLine().getOut();
         out.println(data + " is the data directory of a store member:");
         BackupText.line(out, "cluster", survivor.clusterId());

@@ -94,7 +94,7 @@ public final class ClusterRoutes {
                             "Expired",
                             "event "
                                     + id
-                                    + " is from another server process; start again without after"));
+                                    + " is not from this process; start again without after"));
         }
         return id;
     }

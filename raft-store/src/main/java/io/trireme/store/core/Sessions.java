@@ -70,7 +70,9 @@ final class Sessions {
         if (sequence > sequenceMax) {
             return new Fresh();
         }
-        return rows.find(RowKeys.reply(client, sequence)).<Lookup>map(Known::new).orElse(new Fresh());
+        return rows.find(RowKeys.reply(client, sequence))
+                .<Lookup>map(Known::new)
+                .orElse(new Fresh());
     }
 
     void remember(UUID client, long sequence, Bytes reply) {

@@ -40,7 +40,8 @@ final class CheckQuorum {
     /**
      * @param onFault told if the watch ends by a fault
      */
-    static MaintenanceLoop watch(StoreConfig config, Leadership leadership, Consumer<Throwable> onFault) {
+    static MaintenanceLoop watch(
+            StoreConfig config, Leadership leadership, Consumer<Throwable> onFault) {
         StoreTimeouts timeouts = config.timeouts();
         return MaintenanceLoop.start(
                 "store-" + config.self() + "-lone-leader",

@@ -46,7 +46,8 @@ final class MaintenanceLoop implements AutoCloseable {
      * @param name of the thread
      * @param pause before each iteration
      */
-    static MaintenanceLoop start(String name, Duration pause, Task round, Consumer<Throwable> onFault) {
+    static MaintenanceLoop start(
+            String name, Duration pause, Task round, Consumer<Throwable> onFault) {
         return startPaced(
                 name,
                 pause,

@@ -32,7 +32,8 @@ final class RatisShutdownMonitor {
      * @param stopped whether Ratis runs this member no more; asked each second
      * @param onFault told once, when it has been so for {@value #ROUNDS} s
      */
-    static MaintenanceLoop watch(String self, BooleanSupplier stopped, Consumer<Throwable> onFault) {
+    static MaintenanceLoop watch(
+            String self, BooleanSupplier stopped, Consumer<Throwable> onFault) {
         return watch(self, stopped, onFault, ROUND);
     }
 

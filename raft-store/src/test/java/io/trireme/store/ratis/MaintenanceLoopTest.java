@@ -24,7 +24,8 @@ class MaintenanceLoopTest {
                             : Optional.empty();
                 };
         try (var _ =
-                MaintenanceLoop.startPaced("test", Duration.ZERO, round, thread::completeExceptionally)) {
+                MaintenanceLoop.startPaced(
+                        "test", Duration.ZERO, round, thread::completeExceptionally)) {
             assertTrue(thread.get(1, TimeUnit.MINUTES).join(Duration.ofMinutes(1)));
             assertEquals(3, runs.get());
         }

@@ -42,7 +42,7 @@ public final class RocksFiles implements AutoCloseable {
         // Of a torn MANIFEST RocksDB makes an earlier moment.
         if (!check("checkpoint", checkpoint).equals(Optional.of(Snapshots.entryOf(checkpoint)))) {
             throw new DataFolderException(
-                    "the checkpoint in %s is damaged: its MANIFEST does not match its name's log index"
+                    "the checkpoint in %s is damaged: its MANIFEST does not match its log index"
                             .formatted(checkpoint));
         }
     }
