@@ -18,6 +18,14 @@ public interface Leases {
      */
     LeaseOutcome grant(LeaseId id, long ttlSeconds);
 
+    /**
+     * Grants a lease with a new id even if the quota is reached, as {@link Store#commitOverQuota}
+     * commits.
+     */
+    default LeaseOutcome grantOverQuota(long ttlSeconds) {
+        return grant(LeaseId.NONE, ttlSeconds);
+    }
+
     /** Renews a lease for its full TTL. */
     LeaseOutcome renew(LeaseId id);
 

@@ -89,17 +89,17 @@ public record SpaceQuota(long bytes) {
     }
 
     /**
-     * The commands of one entry that commit a transaction in spite of the quota's alarms: disarm,
-     * commit, raise again. An alarm that the leader is about to clear is not raised again, since
-     * that could undo the clearing. An operator's alarm stays in force.
+     * The commands of one entry that apply a write in spite of the quota's alarms: disarm, write,
+     * raise again. An alarm that the leader is about to clear is not raised again, since that could
+     * undo the clearing. An operator's alarm stays in force.
      */
-    public List<Command> planOverQuota(Holding holding, Command.Commit commit) {
+    public List<Command> planOverQuota(Holding holding, Command write) {
         if (!holding.alarms().stream().allMatch(SpaceQuota::isOwn)) {
-            return List.of(commit);
+            return List.of(write);
         }
         List<Command> commands = new ArrayList<>();
         holding.alarms().forEach(alarm -> commands.add(new Command.DisarmAlarm(alarm.member())));
-        commands.add(commit);
+        commands.add(write);
         if (!isClear(holding.space())) {
             holding.alarms().forEach(alarm -> commands.add(new Command.RaiseAlarm(alarm.member())));
         }

@@ -189,7 +189,9 @@ public final class RatisStore implements Store {
         comparison.judgeBy(member::voters);
         this.backups =
                 new Backups(config, folder, disk, rows, InstantSource.system(), serving::require);
-        var times = new ReplicatedLeases(clock, this::lease, this::readLinearizable);
+        var times =
+                new ReplicatedLeases(
+                        clock, this::lease, this::leaseOverQuota, this::readLinearizable);
         this.leases = times;
         this.auth = new ReplicatedAuth(users, this::awaitLinearizable, this::propose, times::fresh);
         Leadership leadership = member.leadership();
@@ -266,10 +268,18 @@ public final class RatisStore implements Store {
 
     @Override
     public TransactionOutcome commitOverQuota(Transaction transaction) {
+        return ((CommandOutcome.Committed) proposeOverQuota(new Command.Commit(transaction)))
+                .outcome();
+    }
+
+    private LeaseOutcome leaseOverQuota(Command command) {
+        return ((CommandOutcome.Leased) proposeOverQuota(command)).outcome();
+    }
+
+    private CommandOutcome proposeOverQuota(Command command) {
         SpaceQuota.Holding holding = readLinearizable(SpaceQuota.Holding::read);
         try (var _ = commits.time()) {
-            return SpaceWatch.commitOverQuota(
-                    config.upkeep().quota(), holding, transaction, proposer);
+            return SpaceWatch.proposeOverQuota(config.upkeep().quota(), holding, command, proposer);
         }
     }
 

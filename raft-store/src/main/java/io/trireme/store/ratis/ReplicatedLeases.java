@@ -23,22 +23,37 @@ final class ReplicatedLeases implements Leases {
 
     private final LeaseClock clock;
     private final Function<Command, LeaseOutcome> proposer;
+    private final Function<Command, LeaseOutcome> overQuota;
     private final Reader reader;
     private final SecureRandom random = new SecureRandom();
 
-    ReplicatedLeases(LeaseClock clock, Function<Command, LeaseOutcome> proposer, Reader reader) {
+    ReplicatedLeases(
+            LeaseClock clock,
+            Function<Command, LeaseOutcome> proposer,
+            Function<Command, LeaseOutcome> overQuota,
+            Reader reader) {
         this.clock = clock;
         this.proposer = proposer;
+        this.overQuota = overQuota;
         this.reader = reader;
     }
 
     @Override
     public LeaseOutcome grant(LeaseId id, long ttlSeconds) {
+        return proposer.apply(grantCommand(id, ttlSeconds));
+    }
+
+    @Override
+    public LeaseOutcome grantOverQuota(long ttlSeconds) {
+        return overQuota.apply(grantCommand(LeaseId.NONE, ttlSeconds));
+    }
+
+    private Command grantCommand(LeaseId id, long ttlSeconds) {
         if (ttlSeconds < 1 || ttlSeconds > TTL_SECONDS_MAX) {
             throw new IllegalArgumentException("a lease cannot last " + ttlSeconds + " seconds");
         }
         LeaseId named = id.equals(LeaseId.NONE) ? fresh() : id;
-        return proposer.apply(new Command.GrantLease(named, ttlSeconds));
+        return new Command.GrantLease(named, ttlSeconds);
     }
 
     /** An id that hardly any lease has. */

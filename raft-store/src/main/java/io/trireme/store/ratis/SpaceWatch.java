@@ -2,8 +2,6 @@ package io.trireme.store.ratis;
 
 import io.trireme.store.Revision;
 import io.trireme.store.StoreException;
-import io.trireme.store.Transaction;
-import io.trireme.store.TransactionOutcome;
 import io.trireme.store.core.Command;
 import io.trireme.store.core.CommandOutcome;
 import io.trireme.store.core.HistoryAge;
@@ -66,21 +64,16 @@ final class SpaceWatch {
                 onFault);
     }
 
-    /** Commits as {@link SpaceQuota#planOverQuota} says; on any member. */
-    static TransactionOutcome commitOverQuota(
-            SpaceQuota quota,
-            SpaceQuota.Holding holding,
-            Transaction transaction,
-            Proposer proposer) {
-        var commit = new Command.Commit(transaction);
-        List<Command> commands = quota.planOverQuota(holding, commit);
+    /** Proposes as {@link SpaceQuota#planOverQuota} says; on any member. */
+    static CommandOutcome proposeOverQuota(
+            SpaceQuota quota, SpaceQuota.Holding holding, Command write, Proposer proposer) {
+        List<Command> commands = quota.planOverQuota(holding, write);
         List<CommandOutcome> outcomes = proposer.proposeAll(commands);
-        if (commands.getLast() instanceof Command.Commit
+        if (commands.getLast().equals(write)
                 && outcomes.contains(new CommandOutcome.AlarmSet(true))) {
             logCleared(quota, holding);
         }
-        return ((CommandOutcome.Committed) outcomes.get(commands.indexOf(commit)).requireAnswer())
-                .outcome();
+        return outcomes.get(commands.indexOf(write)).requireAnswer();
     }
 
     private static void logCleared(SpaceQuota quota, SpaceQuota.Holding holding) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
 import io.trireme.store.LeadershipOutcome;
+import io.trireme.store.LeaseOutcome;
 import io.trireme.store.Revision;
 import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
@@ -86,6 +87,9 @@ class QuotaIT {
             assertTrue(puts < MANY, "no quota refuses anything");
         }
         assertOnlyCommitsOverQuotaPass(group);
+        assertInstanceOf(
+                LeaseOutcome.Granted.class,
+                group.store(group.follower()).leases().grantOverQuota(600));
         etcdctl.assertFails(NO_SPACE, "put", "/small", "2");
         etcdctl.assertFails(NO_SPACE, "lease", "grant", "60");
         assertEquals(List.of("/small", "1"), etcdctl.lines("get", "/small"));
