@@ -22,7 +22,8 @@ import java.util.List;
 /**
  * An API server's claim to be alive: a key of the store, named by the server's address, that goes
  * with a lease of the store unless it is renewed. A server that ends without a word is forgotten
- * after {@link #TTL}, as with Kubernetes' lease endpoint reconciler. One thread at a time.
+ * after {@link #TTL}, as with Kubernetes' lease endpoint reconciler. It passes a full store's
+ * alarm, because pods that remove finalizers must reach the API. One thread at a time.
  */
 final class ServerLease {
     /** Kubernetes' own. */
@@ -88,7 +89,7 @@ final class ServerLease {
     }
 
     private LeaseId granted() {
-        return switch (store.leases().grant(LeaseId.NONE, TTL.toSeconds())) {
+        return switch (store.leases().grantOverQuota(TTL.toSeconds())) {
             case LeaseOutcome.Granted(var id, _) -> id;
             case LeaseOutcome.Exists _, LeaseOutcome.NotFound _, LeaseOutcome.Ended _ ->
                     throw new IllegalStateException("a lease that the store names is granted");
@@ -103,7 +104,7 @@ final class ServerLease {
     /** A lease that ended meanwhile leaves the claim to the next round. */
     private void claim() {
         var put = new Operation.Put(key, value, PutOptions.leased(lease));
-        var outcome = store.commit(new Transaction(List.of(), List.of(put), List.of()));
+        var outcome = store.commitOverQuota(new Transaction(List.of(), List.of(put), List.of()));
         if (outcome.refusal().isPresent()) {
             lease = LeaseId.NONE;
             return;

@@ -1,6 +1,7 @@
 package io.trireme.apiserver.registry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.store.AnswerSpace;
 import io.trireme.store.StoreException;
@@ -12,24 +13,30 @@ import io.trireme.store.memory.InMemoryStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
+import java.util.Optional;
+
 /** The writes that a store at its quota accepts, and those that it rejects. */
 final class FullStoreTest {
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
     private static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/%s/leases";
 
     private volatile boolean full;
-    private final TestRegistry registry =
-            TestRegistry.over(
-                    new ForwardingStore(new InMemoryStore()) {
-                        @Override
-                        public TransactionOutcome commit(
-                                Transaction transaction, AnswerSpace space) {
-                            if (full && transaction.mayPut()) {
-                                throw new StoreException.NoSpace();
-                            }
-                            return super.commit(transaction, space);
-                        }
-                    });
+    private final TestRegistry registry = TestRegistry.over(new FillableStore());
+
+    private final class FillableStore extends ForwardingStore {
+        FillableStore() {
+            super(new InMemoryStore());
+        }
+
+        @Override
+        public TransactionOutcome commit(Transaction transaction, AnswerSpace space) {
+            if (full && transaction.mayPut()) {
+                throw new StoreException.NoSpace();
+            }
+            return super.commit(transaction, space);
+        }
+    }
 
     @AfterEach
     void close() {
@@ -121,6 +128,24 @@ final class FullStoreTest {
                 "{'spec':{'holderIdentity':'%s'}}".formatted("x".repeat(9000)));
         post(201, LEASES.formatted("kube-node-lease"), lease);
         post(507, LEASES.formatted("default"), "{'metadata':{'name':'b'}}");
+    }
+
+    @Test
+    void aStartingServerCreatesItsOwnObjectsAndPublishesItsAddress() throws Exception {
+        String priority = "/apis/scheduling.k8s.io/v1/priorityclasses/system-node-critical";
+        var config = RegistryConfig.defaults().withAdvertised(Optional.of("192.0.2.1"), 6443);
+        full = true;
+
+        try (var started = TestRegistry.over(new FillableStore(), config);
+                var _ = started.api.advertise()) {
+            assertTrue(started.api.roundNow(Duration.ofSeconds(20)));
+
+            assertEquals(200, started.get(priority).status());
+            assertEquals(
+                    "192.0.2.1",
+                    started.get("/api/v1/namespaces/default/endpoints/kubernetes")
+                            .text("/subsets/0/addresses/0/ip"));
+        }
     }
 
     private void post(int status, String path, String json) throws InterruptedException {

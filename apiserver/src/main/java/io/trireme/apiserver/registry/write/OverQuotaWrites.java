@@ -11,7 +11,8 @@ import java.util.Set;
 /**
  * The creates and updates that a full store still accepts, because deleting depends on them:
  * leaders and nodes must keep their Leases, and controllers and kubelets must report status and
- * remove finalizers. Each rule bounds what an object can grow to, however often it is written.
+ * remove finalizers. Each rule bounds what an object can grow to, however often it is written. The
+ * server's own objects are few, and it does not become ready without them.
  */
 final class OverQuotaWrites {
     private static final int LEASE_BYTES_MAX = 8 << 10;
@@ -25,7 +26,8 @@ final class OverQuotaWrites {
     private OverQuotaWrites() {}
 
     static boolean allowsCreate(WriteContext context, byte[] json) {
-        return isSmallLease(context, json) && SYSTEM_NAMESPACES.contains(context.namespace());
+        return context.isServersOwn()
+                || (isSmallLease(context, json) && SYSTEM_NAMESPACES.contains(context.namespace()));
     }
 
     /**
@@ -33,7 +35,7 @@ final class OverQuotaWrites {
      */
     static boolean allowsUpdate(WriteContext context, StoredObject live, byte[] json) {
         int growth = json.length - live.json().bytes().length;
-        if (growth < 0 || isSmallLease(context, json)) {
+        if (growth < 0 || context.isServersOwn() || isSmallLease(context, json)) {
             return true;
         }
         var before = live.tree();
