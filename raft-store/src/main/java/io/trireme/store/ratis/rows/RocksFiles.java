@@ -8,16 +8,22 @@ import io.trireme.store.ratis.files.Snapshots;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Checks every checksum in folders of RocksDB, and changes nothing in them. */
 public final class RocksFiles implements AutoCloseable {
     private final RocksOptions options;
+
+    /** The verified tables, by file name. */
+    private final Map<Path, Path> verified = new HashMap<>();
 
     /**
      * @param library where RocksDB's native code is unpacked, if it was not loaded yet
@@ -60,15 +66,30 @@ public final class RocksFiles implements AutoCloseable {
 
     private Optional<TermIndex> check(String what, Path folder) {
         try (RocksDB rows = RocksDB.openReadOnly(options.get(), folder.toString())) {
-            rows.verifyChecksum();
+            for (var table : rows.getLiveFilesMetaData()) {
+                verify(Path.of(table.path(), table.fileName()));
+            }
             return rows.get(RocksRows.UNFINISHED.array()) != null
                     ? Optional.empty()
                     : Applied.decode(
                             Optional.ofNullable(rows.get(Applied.ROW.array())).map(Bytes::wrap));
-        } catch (RocksDBException e) {
+        } catch (RocksDBException | IOException e) {
             throw new DataFolderException(
                     "the %s in %s is damaged: %s".formatted(what, folder, e.getMessage()), e);
         }
+    }
+
+    /** Most tables of a checkpoint are hard links to those of the state, and are read only once. */
+    private void verify(Path table) throws RocksDBException, IOException {
+        Path known = verified.get(table.getFileName());
+        if (known != null && Files.isSameFile(known, table)) {
+            return;
+        }
+        try (var reader = new SstFileReader(options.get())) {
+            reader.open(table.toString());
+            reader.verifyChecksum();
+        }
+        verified.put(table.getFileName(), table);
     }
 
     @Override
