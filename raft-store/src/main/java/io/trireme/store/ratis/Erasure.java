@@ -66,7 +66,7 @@ record Erasure(RaftMember member, RocksRows rows, DataDisk disk, Runnable logEnt
                 "an older snapshot is being sent");
         long checkpoint = division.getStateMachine().getLatestSnapshot().getIndex();
         // One at a time: Ratis deletes the newest first, and a crash would leave a gap.
-        for (long end : RaftFiles.closedSegmentEnds(directory.getRoot().toPath())) {
+        for (long end : RaftFiles.closedSegmentBytes(directory.getRoot().toPath()).keySet()) {
             if (end < checkpoint) {
                 var _ = LogInternals.purge(log, end).get();
             }

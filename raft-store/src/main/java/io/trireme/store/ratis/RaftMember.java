@@ -209,6 +209,10 @@ final class RaftMember implements AutoCloseable {
         return own.get();
     }
 
+    long lowestMatchIndex() throws IOException {
+        return status.lowestMatchIndex();
+    }
+
     PeerTls tls() {
         return peers.tls();
     }

@@ -99,6 +99,7 @@ public final class RatisStore implements Store {
     private final MaintenanceLoop loneLeader;
     private final MaintenanceLoop expiry;
     private final MaintenanceLoop space;
+    private final MaintenanceLoop logRetention;
     private final DataFolder folder;
     private final DataDisk disk;
     private final VersionUpgrade upgrade;
@@ -201,6 +202,7 @@ public final class RatisStore implements Store {
                         config.self(), clock, leadership::leads, proposer::propose, this::onFault);
         this.space =
                 SpaceWatch.start(config, rows, leadership::leads, proposer::propose, this::onFault);
+        this.logRetention = LogRetention.start(config, member, this::onFault);
         this.upgrade = new VersionUpgrade(member, folder::clusterVersion, proposer::propose);
         this.versionWatch = upgrade.watch(config.self(), this::onFault);
         this.participation =
@@ -487,6 +489,7 @@ public final class RatisStore implements Store {
         participation.close();
         expiry.close();
         space.close();
+        logRetention.close();
         versionWatch.close();
         loneLeader.close();
         proposer.close();

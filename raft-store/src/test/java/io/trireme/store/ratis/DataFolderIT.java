@@ -1,5 +1,6 @@
 package io.trireme.store.ratis;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,6 +19,7 @@ import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.LogSegmentFileTest;
 import io.trireme.store.ratis.files.MemberStartException;
 import io.trireme.store.ratis.files.Snapshots;
+import io.trireme.store.ratis.transport.PeerProtocol;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,8 +32,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -231,6 +235,48 @@ class DataFolderIT {
         assertRefused(config, "the state holds already");
         DataFolder.deleteTree(config.dataFolder().resolve("raft"));
         assertRefused(config, "missing");
+    }
+
+    @Test
+    void aLogOfFewLargeEntriesIsPurgedAndTheMemberStartsWithoutThem() throws IOException {
+        StoreConfig config;
+        try (var group =
+                new TestGroup(folder, StoreLimits.DEFAULT.withSnapshotBytes(1 << 20), 1)
+                        .openAll()) {
+            config = group.config(group.ids().getFirst());
+            Path log =
+                    config.dataFolder()
+                            .resolve("raft/" + PeerProtocol.groupId(config).getUuid() + "/current");
+            var value = Bytes.wrap(new byte[200_000]);
+            // More than a segment before the first checkpoint, and far fewer entries than Ratis
+            // keeps.
+            for (int i = 0; i < 80; i++) {
+                group.open().getFirst().commit(Transaction.put(KEY, value));
+            }
+            await().atMost(Duration.ofSeconds(60))
+                    .until(
+                            () ->
+                                    Stream.of(log.toFile().list())
+                                            .noneMatch(name -> name.startsWith("log_0-")));
+        }
+
+        try (var store = open(config)) {
+            assertEquals(81, store.currentRevision().value());
+        }
+    }
+
+    @Test
+    void aDamagedTableThatOnlyTheCheckpointHasIsRefused() throws IOException {
+        StoreConfig config = writeLarge(StoreLimits.DEFAULT.withSnapshotEntries(50), 70);
+        Path table = largest(config.dataFolder().resolve("raft"), ".sst");
+        // A copy breaks the hard link to the state's file of the same name.
+        Files.move(
+                Files.copy(table, folder.resolve("copy")),
+                table,
+                StandardCopyOption.REPLACE_EXISTING);
+        flip(table, Files.size(table) / 3);
+
+        assertRefused(config, "the checkpoint in");
     }
 
     @Test

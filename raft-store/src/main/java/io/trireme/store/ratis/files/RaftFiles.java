@@ -15,9 +15,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -149,10 +151,16 @@ public final class RaftFiles {
         }
     }
 
-    /** The last index of each closed segment of a group's log, in ascending order. */
-    public static List<Long> closedSegmentEnds(Path group) throws IOException {
-        return new RaftFiles(group.resolve("current"))
-                .segments().stream().flatMap(segment -> segment.end().stream()).toList();
+    /**
+     * The size of each closed segment of a group's log, by its last index. A segment that is
+     * deleted meanwhile has size zero.
+     */
+    public static NavigableMap<Long, Long> closedSegmentBytes(Path group) throws IOException {
+        var sizes = new TreeMap<Long, Long>();
+        for (Segment segment : new RaftFiles(group.resolve("current")).segments()) {
+            segment.end().ifPresent(end -> sizes.put(end, segment.file().toFile().length()));
+        }
+        return sizes;
     }
 
     private List<Segment> segments() throws IOException {

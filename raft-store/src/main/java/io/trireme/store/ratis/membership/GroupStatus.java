@@ -33,6 +33,9 @@ import java.util.TreeMap;
 public final class GroupStatus {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStatus.class);
 
+    /** Long enough for a restart, or for a follower to verify a large snapshot. */
+    private static final long ABSENT_AFTER_MILLIS = 60_000;
+
     private final OwnDivision own;
     private final LeaderHistory history;
     private final long silenceMillis;
@@ -94,6 +97,21 @@ public final class GroupStatus {
                 .filter(id -> votes(members, id))
                 .sorted(comparingLong(id -> -matches.getOrDefault(id.toString(), -1L)))
                 .toList();
+    }
+
+    /**
+     * The lowest match index of the followers that responded within the last minute, or {@link
+     * Long#MAX_VALUE} if there is none.
+     */
+    public long lowestMatchIndex() throws IOException {
+        DivisionInfo info = division().getInfo();
+        RoleInfoProto role = info.getRoleInfoProto();
+        Map<String, Long> matches = matchIndices(info, role);
+        return role.getLeaderInfo().getFollowerInfoList().stream()
+                .filter(follower -> follower.getLastRpcElapsedTimeMs() < ABSENT_AFTER_MILLIS)
+                .mapToLong(follower -> matches.getOrDefault(id(follower).toString(), -1L))
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** By member; empty if this one does not lead, or members are just being changed. */
