@@ -19,6 +19,15 @@ public final class IndentedJson {
 
     private static final int PARAGRAPH_SEPARATOR_LAST = 0xa9;
 
+    /** The bytes of a string that may end it or need escaping. All others are copied in runs. */
+    private static final boolean[] SPECIAL = new boolean[256];
+
+    static {
+        for (int special : new int[] {'"', '\\', '<', '>', '&', 0xe2}) {
+            SPECIAL[special] = true;
+        }
+    }
+
     private final ByteArrayOutputStream out;
     private int depth;
     private boolean inText;
@@ -51,10 +60,22 @@ public final class IndentedJson {
             } else if (isSeparator(json, i, length)) {
                 escape(json[i + 2] == (byte) LINE_SEPARATOR_LAST ? "2028" : "2029");
                 i += 2;
-            } else {
+            } else if (escaped || SPECIAL[one & 0xff]) {
                 text(one);
+            } else {
+                int end = endOfPlainText(json, i, length);
+                out.write(json, i, end - i);
+                i = end - 1;
             }
         }
+    }
+
+    private static int endOfPlainText(byte[] json, int from, int length) {
+        int end = from;
+        while (end < length && !SPECIAL[json[end] & 0xff]) {
+            end++;
+        }
+        return end;
     }
 
     private static boolean isSeparator(byte[] json, int at, int length) {

@@ -62,6 +62,11 @@ final class IndentedJsonTest {
         }
     }
 
+    @Test
+    void anEscapedLetterDoesNotEscapeTheClosingQuote() {
+        assertEquals("[\n  \"a\\nb\",\n  1\n]", indented("[\"a\\nb\",1]"));
+    }
+
     /** As Go's encoder does unless it is told not to. */
     @Test
     void charactersOfHtmlAndLineSeparatorsAreEscaped() {
