@@ -69,6 +69,7 @@ final class LargeObjectsTest {
 
         private volatile Runnable afterPageWithMore = () -> {};
         private volatile Runnable beforeDelete = () -> {};
+        private final AtomicInteger largeReads = new AtomicInteger();
 
         LimitedStore() {
             super(new InMemoryStore());
@@ -85,6 +86,9 @@ final class LargeObjectsTest {
                                     throw new StoreException.AnswerTooLarge(ANSWER_BYTES_MAX);
                                 }
                             });
+            if (taken.get() >= VALUE_BYTES) {
+                largeReads.incrementAndGet();
+            }
             if (outcome instanceof RangeOutcome.Found found && found.more()) {
                 afterPageWithMore.run();
             }
@@ -211,6 +215,21 @@ final class LargeObjectsTest {
                         .json();
         assertEquals(9, first.path("items").size());
         assertAllMaps(first.withArray("items").addAll((ArrayNode) rest.path("items")));
+    }
+
+    @Test
+    void aListOfMetadataReadsNoBody() throws InterruptedException {
+        var whole = registry.get(MAPS).json().path("items");
+        assertTrue(store.largeReads.getAndSet(0) >= COUNT);
+        var accept =
+                HttpHeaders.of(
+                        "Accept",
+                        "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1");
+
+        var partial = registry.call("GET", MAPS, accept, "").json().path("items");
+
+        assertEquals(whole.findValues("metadata"), partial.findValues("metadata"));
+        assertEquals(0, store.largeReads.get());
     }
 
     @Test

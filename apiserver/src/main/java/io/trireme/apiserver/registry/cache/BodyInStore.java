@@ -6,9 +6,22 @@ import io.trireme.store.Revision;
 
 import java.util.Optional;
 
-/** A reference to JSON that is read from this server's store when it is needed. */
-public record BodyInStore(BodyReader reader, Bytes key, Revision revision, int sizeBytes)
+/**
+ * A reference to JSON that is read from this server's store when it is needed.
+ *
+ * @param metadata the object without the fields after its metadata, if that is on the heap
+ */
+public record BodyInStore(
+        BodyReader reader,
+        Bytes key,
+        Revision revision,
+        int sizeBytes,
+        Optional<StoredJson> metadata)
         implements ObjectBody {
+    BodyInStore withMetadata(StoredJson held) {
+        return new BodyInStore(reader, key, revision, sizeBytes, Optional.of(held));
+    }
+
     @Override
     public Optional<StoredJson> find() {
         return reader.find(key, revision);

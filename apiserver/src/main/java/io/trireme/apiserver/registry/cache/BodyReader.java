@@ -45,7 +45,7 @@ public final class BodyReader {
     /** A reference to a body that the store holds; the body is likely to be used soon. */
     public BodyInStore reference(Bytes key, Revision revision, StoredJson json) {
         remember(new Version(key, revision), json);
-        return new BodyInStore(this, key, revision, json.sizeBytes());
+        return new BodyInStore(this, key, revision, json.sizeBytes(), Optional.empty());
     }
 
     /** Keeps a replaced or deleted version at hand: a full store compacts it at once. */

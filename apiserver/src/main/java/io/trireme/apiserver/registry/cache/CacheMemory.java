@@ -21,6 +21,8 @@ public final class CacheMemory {
     /** A larger body always stays in the store. Pods and nodes are usually smaller. */
     static final int HELD_BODY_BYTES_MAX = 16 << 10;
 
+    private static final int HELD_METADATA_BYTES_MAX = 2 << 10;
+
     private final long heapBytes;
     private final Encodings encodings;
     private final BodyReader bodies;
@@ -63,14 +65,30 @@ public final class CacheMemory {
         return heapBytes / 5 * 2;
     }
 
-    /** The object as a cache keeps it: with its body if that is small and fits the budget. */
+    /**
+     * The object as a cache keeps it: with its body if that is small and fits the budget. Of a
+     * large body it keeps the metadata, which every server's garbage collector reads.
+     */
     CachedObject retained(CachedObject object, KeyValue entry) {
         int size = object.body().sizeBytes();
-        if (size > HELD_BODY_BYTES_MAX || heldBodyBytes + size > heapBytes / 5) {
-            return object.withBody(bodies.reference(entry));
+        if (size <= HELD_BODY_BYTES_MAX) {
+            return reserve(size) ? object : object.withBody(bodies.reference(entry));
         }
-        heldBodyBytes += size;
-        return object;
+        var stored = bodies.reference(entry);
+        var metadata =
+                object.body().held().flatMap(json -> json.findMetadata(HELD_METADATA_BYTES_MAX));
+        return object.withBody(
+                metadata.isPresent() && reserve(metadata.get().sizeBytes())
+                        ? stored.withMetadata(metadata.get())
+                        : stored);
+    }
+
+    private boolean reserve(int bytes) {
+        if (heldBodyBytes + bytes > heapBytes / 5) {
+            return false;
+        }
+        heldBodyBytes += bytes;
+        return true;
     }
 
     /**

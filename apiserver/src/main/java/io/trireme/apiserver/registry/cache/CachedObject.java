@@ -31,15 +31,15 @@ public record CachedObject(
         return new CachedObject(path, other, revision, namespace, name, labels, fields, costBytes);
     }
 
-    /** The size of the body if it is on the heap, else zero. */
+    /** The size of the part of the body that is on the heap. */
     int heldBodyBytes() {
-        return body instanceof StoredJson json ? json.sizeBytes() : 0;
+        return body.held().map(StoredJson::sizeBytes).orElse(0);
     }
 
     /** The approximate heap that an event keeps alive by referring to this version. */
     int retainedBytes() {
         return body instanceof StoredJson
                 ? body.sizeBytes()
-                : Math.min(body.sizeBytes(), costBytes);
+                : Math.min(body.sizeBytes(), costBytes + heldBodyBytes());
     }
 }

@@ -9,4 +9,13 @@ public sealed interface ObjectBody permits StoredJson, BodyInStore, BodyWithFall
 
     /** The JSON; empty if this version has been replaced or deleted, and then compacted. */
     Optional<StoredJson> find();
+
+    /** The part of the JSON that is on the heap, which always includes the metadata. */
+    default Optional<StoredJson> held() {
+        return switch (this) {
+            case StoredJson json -> Optional.of(json);
+            case BodyInStore stored -> stored.metadata();
+            case BodyWithFallback _ -> Optional.empty();
+        };
+    }
 }

@@ -69,6 +69,17 @@ public record StoredJson(byte[] bytes, int metadataAt, int versionAt) implements
         write(out, begin, endOfObject(begin), version);
     }
 
+    /** A copy that ends after the metadata; empty if it would be longer than a limit. */
+    Optional<StoredJson> findMetadata(int bytesMax) {
+        int end = endOfObject(metadataAt + METADATA.length - 1);
+        if (end >= bytesMax || versionAt >= end) {
+            return Optional.empty();
+        }
+        byte[] copy = Arrays.copyOf(bytes, end + 1);
+        copy[end] = '}';
+        return Optional.of(new StoredJson(copy, metadataAt, versionAt));
+    }
+
     /** Appends the object as an item of a list. */
     public void appendItemTo(ByteArrayOutputStream out, long version) {
         out.write('{');

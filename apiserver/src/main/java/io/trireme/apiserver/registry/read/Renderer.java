@@ -224,7 +224,10 @@ public final class Renderer {
                         + form.metaApiVersion()
                         + "\",\"metadata\":";
         out.writeBytes(head.getBytes(UTF_8));
-        object.json().appendMetadataTo(out, object.revision().value());
+        object.body()
+                .held()
+                .orElseGet(object::json)
+                .appendMetadataTo(out, object.revision().value());
         out.write('}');
     }
 
@@ -253,7 +256,9 @@ public final class Renderer {
 
     /** A watch's line for an event; the object carries the event's revision. */
     byte[] event(ReplyForm form, CacheEvent.Type type, StoredObject object, boolean withColumns) {
-        var out = new ByteArrayOutputStream(object.body().sizeBytes() + 96);
+        int expectedBytes =
+                form.shape() == ReplyForm.Shape.OBJECT ? object.body().sizeBytes() + 96 : 1024;
+        var out = new ByteArrayOutputStream(expectedBytes);
         appendEvent(form, type, object, withColumns, out);
         return out.toByteArray();
     }

@@ -61,6 +61,12 @@ final class CacheMemoryTest {
     }
 
     @Test
+    void theMetadataOfALargeBodyIsHeldAndCounted() {
+        put(busy, "large", 100 << 10);
+        assertEquals("{\"metadata\":{}}".length(), busy.snapshot().heldBodyBytes());
+    }
+
+    @Test
     void smallBodiesStayInTheStoreOnceTheirBudgetIsUsed() {
         for (int i = 0; i < 100; i++) {
             put(busy, "o" + i, 10 << 10);
