@@ -4,12 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 
-import java.util.Comparator;
-
 /** The namespace and name of an object; the namespace is empty for a cluster-scoped one. */
 public record ObjectKey(String namespace, String name) implements Comparable<ObjectKey> {
-    private static final Comparator<ObjectKey> ORDER =
-            Comparator.comparing(ObjectKey::namespace).thenComparing(ObjectKey::name);
 
     public ObjectKey {
         requireNonNull(namespace, "namespace");
@@ -27,7 +23,8 @@ public record ObjectKey(String namespace, String name) implements Comparable<Obj
 
     @Override
     public int compareTo(ObjectKey other) {
-        return ORDER.compare(this, other);
+        int order = namespace.compareTo(other.namespace);
+        return order != 0 ? order : name.compareTo(other.name);
     }
 
     /** {@code namespace/name}, or the bare name of a cluster-scoped object. */
