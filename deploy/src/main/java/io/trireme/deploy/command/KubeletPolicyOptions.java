@@ -51,7 +51,7 @@ final class KubeletPolicyOptions {
             names = "--system-reserved",
             split = ",",
             paramLabel = "RESOURCE=AMOUNT",
-            description = "the same for the rest of the system")
+            description = "resources reserved for the operating system")
     private Map<String, String> systemReserved = Map.of();
 
     @Option(
@@ -103,7 +103,7 @@ final class KubeletPolicyOptions {
     @Option(
             names = "--image-gc-low-threshold",
             paramLabel = "PERCENT",
-            description = "the disk usage at which that stops" + DEFAULT)
+            description = "the disk usage at which image removal stops" + DEFAULT)
     private int imageGcLow = 80;
 
     @Option(

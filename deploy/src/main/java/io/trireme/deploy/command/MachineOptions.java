@@ -18,7 +18,7 @@ final class MachineOptions {
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "of this server and node (default: the host name)")
+            description = "the name of this server and node (default: the host name)")
     private String name;
 
     @Option(

@@ -27,7 +27,11 @@ public final class TrainingLoadCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private ClusterOptions options;
 
-    @Option(names = "--seconds", required = true, paramLabel = "N", description = "how long")
+    @Option(
+            names = "--seconds",
+            required = true,
+            paramLabel = "N",
+            description = "the duration of the load")
     private int seconds;
 
     @Override
