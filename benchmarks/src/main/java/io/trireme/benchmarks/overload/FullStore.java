@@ -87,7 +87,8 @@ final class FullStore {
         command.addAll(List.of("--cert", admin.certificate().toString()));
         command.addAll(List.of("--key", admin.key().toString()));
         command.addAll(List.of("-o", "/dev/null", "-w", "%{size_download}\\n"));
-        command.add(cluster.apiAddress(server).resolve(SECRETS).toString());
+        // As in Kubernetes, curl would get indented JSON, unlike the clients that list so much.
+        command.add(cluster.apiAddress(server).resolve(SECRETS + "?pretty=false").toString());
         return RunningCommand.start(command, Map.of(), "");
     }
 }

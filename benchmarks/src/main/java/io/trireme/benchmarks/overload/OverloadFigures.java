@@ -30,7 +30,7 @@ public final class OverloadFigures {
                                 "lists", "20",
                                 "objects", "5000",
                                 "crds", "400",
-                                "settle", "30",
+                                "settle", "90",
                                 "idle", "30",
                                 "seconds", "10"));
         var phases = given.some("phases", Phase.class);

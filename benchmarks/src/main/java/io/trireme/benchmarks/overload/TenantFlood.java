@@ -47,9 +47,24 @@ final class TenantFlood {
                 flood.renew();
             }
             var baseline = flood.renewForWindow();
+            var slow = flood.compare(baseline, "writes that a webhook holds", held, "held");
+            var fast = flood.compare(baseline, "writers without a pause", busy, "busy");
+            limitSeats(admin);
             return List.of(
-                    flood.compare(baseline, "writes that a webhook holds", held, "held"),
-                    flood.compare(baseline, "writers without a pause", busy, "busy"));
+                    slow, fast, flood.compare(baseline, "such writers in 18 seats", busy, "busy"));
+        }
+    }
+
+    /** Kubernetes' default of 266 seats for the tenants' level assumes many more cores than two. */
+    private static void limitSeats(ApiCaller admin) throws IOException, InterruptedException {
+        int status =
+                admin.patch(
+                        "/apis/flowcontrol.apiserver.k8s.io/v1/prioritylevelconfigurations/workload-low",
+                        """
+    {"metadata":{"annotations":{"apf.kubernetes.io/autoupdate-spec":"false"}},
+     "spec":{"limited":{"nominalConcurrencyShares":4,"borrowingLimitPercent":0}}}""");
+        if (status != 200) {
+            throw new IOException("patching the priority level returned " + status);
         }
     }
 
