@@ -25,8 +25,7 @@ record ResourceLookup(ServedResources served, ObjectStorage storage, Listing lis
         }
         if (!listing.reachesPresent()) {
             throw new ApiStatusException(
-                    ApiStatus.unavailable(
-                            "this server is not ready to serve the resource yet", 1));
+                    ApiStatus.unavailable("this server is not ready to serve the resource yet", 1));
         }
         return served.find(version, plural);
     }

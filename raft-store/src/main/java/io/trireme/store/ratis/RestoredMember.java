@@ -50,7 +50,9 @@ public final class RestoredMember {
     private final StoreConfig config;
     private final DataFolder folder;
 
-    /** @param config with the temporary directory as its data directory */
+    /**
+     * @param config with the temporary directory as its data directory
+     */
     private RestoredMember(StoreConfig config) {
         this.config = config;
         this.folder = DataFolder.open(config);

@@ -117,9 +117,7 @@ final class PodStreams {
                     switch (reply.status()) {
                         case 500 -> ApiStatus.internal(text);
                         case 400 -> ApiStatus.badRequest(text);
-                        default ->
-                                UpstreamErrors.of(
-                                        reply.status(), "pods/log", info.name(), text);
+                        default -> UpstreamErrors.of(reply.status(), "pods/log", info.name(), text);
                     });
         } catch (IOException | UpstreamException e) {
             return new ApiStatusException(ApiStatus.internal(e.getMessage()));

@@ -121,8 +121,7 @@ public final class EntryDelivery {
                     cause = failure;
                     if (GroupCommit.isOverload(failure) && !mayBeApplied) {
                         throw new StoreException.Overloaded(
-                                "the leader is overloaded: "
-                                        + failure.getCause().getMessage());
+                                "the leader is overloaded: " + failure.getCause().getMessage());
                     }
                     channel.signal().await(seen, Math.min(left, RETRY_NANOS));
                 }
