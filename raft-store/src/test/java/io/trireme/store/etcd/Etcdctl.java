@@ -42,7 +42,9 @@ final class Etcdctl {
                 List.of(
                         "--cacert=" + group.client().authority(),
                         "--cert=" + client.certificate(),
-                        "--key=" + client.key()));
+                        "--key=" + client.key(),
+                        // The default of 5 s includes the TLS handshake with a cold server.
+                        "--command-timeout=" + SECONDS_MAX / 2 + "s"));
     }
 
     /**

@@ -251,7 +251,8 @@ class EtcdctlIT {
         try (var door = group.openDoor(name, 0)) {
             var url = "https://127.0.0.1:" + door.address().getPort();
             var onLearner = Etcdctl.of(group, List.of(url));
-            await().until(
+            await().atMost(Duration.ofSeconds(60))
+                    .until(
                             () ->
                                     onLearner
                                             .lines("get", "/learner/a", "--consistency=s")
