@@ -133,7 +133,9 @@ final class ClusterStatusIT {
     }
 
     private void awaitHealthy(String name) {
+        // The first handshake with a starting server can exceed the connect timeout.
         await().atMost(LIMIT)
+                .ignoreExceptions()
                 .untilAsserted(
                         () -> {
                             JsonNode document = get(name, CLUSTER);

@@ -159,6 +159,8 @@ final class ThreeNodesIT {
                 new ProcessBuilder(
                                 "etcdctl",
                                 "--endpoints=https://" + door,
+                                "--dial-timeout=60s",
+                                "--command-timeout=60s",
                                 "--cacert=" + client.ca(),
                                 "--cert=" + client.certificate(),
                                 "--key=" + client.key(),

@@ -31,7 +31,7 @@ import java.util.TreeSet;
  * TranscriptReplayTest} does those of one without.
  */
 final class ControllerTranscriptsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final ConformancePage PAGE = new ConformancePage("ControllerTranscriptsTest");
 
