@@ -66,6 +66,7 @@ class KubectlDeleteIT {
     /** kubectl waits until the node has ended the pod; with force it does not. */
     @Test
     void podsGoGracefullyOrByForce() throws Exception {
+        shop.awaitServiceAccount();
         String file =
                 shop.file(
                         "pods.yaml",

@@ -80,6 +80,7 @@ class KubectlPartsIT {
 
     @Test
     void debugContainerComesIntoAPod() throws Exception {
+        shop.awaitServiceAccount();
         shop.succeed("create", "-f", shop.file("pod.yaml", WAITING));
         shop.succeed("debug", "waiting", "--image=tools", "--container=look", "--attach=false");
         shop.prints(
@@ -94,6 +95,7 @@ class KubectlPartsIT {
 
     @Test
     void podIsResized() throws Exception {
+        shop.awaitServiceAccount();
         shop.succeed("create", "-f", shop.file("pod.yaml", WAITING));
         shop.prints(
                 "pod/waiting patched",

@@ -136,7 +136,13 @@ class KubectlReadIT {
         String[] watch =
                 shop.inNamespace(
                         "get", "pods", "--watch", "--output-watch-events", "-l", "app=web");
+        shop.awaitServiceAccount();
+        shop.succeed("run", "marker", "--image=nginx:1.27", "--labels=app=web");
         try (var watching = shop.kubectl().start(watch)) {
+            // Once kubectl has listed this pod, it sees every state of the later ones.
+            assertTrue(
+                    watching.awaitLine(line -> line.contains("marker"), LIMIT).isPresent(),
+                    () -> "seen: " + watching.lines());
             shop.succeed("apply", "-f", shop.file("web.yaml", Manifests.WEB));
 
             assertTrue(
@@ -194,7 +200,14 @@ class KubectlReadIT {
                 "Non-terminated Pods:");
     }
 
-    private void describes(String kind, String name, String... parts) throws Exception {
+    /** Events and endpoints may be written after the rollout has ended. */
+    private void describes(String kind, String name, String... parts) {
+        await().pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertDescribes(kind, name, parts));
+    }
+
+    private void assertDescribes(String kind, String name, String... parts) throws Exception {
         var result = name.isEmpty() ? shop.run("describe", kind) : shop.run("describe", kind, name);
         // Columns are aligned by tabs and spaces; neither carries a meaning.
         String text = result.requireSuccess().out().replaceAll("[ \t]+", " ");
@@ -281,6 +294,11 @@ class KubectlReadIT {
         shop.succeed("apply", "-f", shop.file("web.yaml", Manifests.WEB));
         shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
 
+        // Events are written in the background.
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(this::assertEventsOfTheRollout);
+    }
+
+    private void assertEventsOfTheRollout() throws Exception {
         String all = shop.succeed("get", "events");
         String some = shop.succeed("events", "--for=deployment/web");
 

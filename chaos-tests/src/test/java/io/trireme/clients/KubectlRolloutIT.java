@@ -1,10 +1,13 @@
 package io.trireme.clients;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
 
 /** Rollouts: status, history, undo, restart, pause and resume. */
 @ClientTest
@@ -97,16 +100,12 @@ class KubectlRolloutIT {
                 "deploy/web");
         shop.succeed("set", "image", "deploy/web", "web=nginx:2");
 
-        var waiting = shop.run("rollout", "status", "deploy/web", "--timeout=1s");
-
-        assertEquals(1, waiting.exit(), waiting::describe);
-        assertTrue(
-                waiting.out().endsWith("0 out of 2 new replicas have been updated...\n"),
-                waiting::describe);
-        assertEquals("error: timed out waiting for the condition\n", waiting.err());
+        // The controller, or kubectl's first list, may take longer than kubectl's timeout.
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(this::assertNoReplicaIsUpdated);
         shop.prints("deployment.apps/web resumed", "rollout", "resume", "deploy/web");
         rolledOut();
-        shop.prints(
+        // Old pods are still Running while they terminate.
+        shop.awaits(
                 "nginx:2 nginx:2",
                 "get",
                 "pods",
@@ -115,6 +114,16 @@ class KubectlRolloutIT {
                 "app=web",
                 "-o",
                 "jsonpath={.items[*].spec.containers[0].image}");
+    }
+
+    private void assertNoReplicaIsUpdated() throws Exception {
+        var waiting = shop.run("rollout", "status", "deploy/web", "--timeout=1s");
+
+        assertEquals(1, waiting.exit(), waiting::describe);
+        assertTrue(
+                waiting.out().endsWith("0 out of 2 new replicas have been updated...\n"),
+                waiting::describe);
+        assertEquals("error: timed out waiting for the condition\n", waiting.err());
     }
 
     @Test

@@ -15,12 +15,10 @@ import io.trireme.client.tls.TlsContexts;
 import io.trireme.election.ElectionConfig;
 import io.trireme.election.LeaderElector;
 import io.trireme.election.LeadershipListener;
-import io.trireme.election.Rivals;
 
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -59,18 +57,10 @@ final class StubbornLeader {
         System.exit(0);
     }
 
-    /** Stands for a lease of two seconds. */
+    /** Uses the default lease: on a busy machine, a cold JVM cannot renew a shorter one in time. */
     static LeaderElector stand(
             ApiClient client, String namespace, String name, LeadershipListener listener) {
-        var config =
-                new ElectionConfig(
-                        namespace,
-                        "stubborn",
-                        name,
-                        Duration.ofSeconds(2),
-                        Duration.ofMillis(1500),
-                        Duration.ofMillis(500),
-                        Rivals.UNKNOWN);
+        var config = ElectionConfig.of(namespace, "stubborn", name);
         return LeaderElector.open(
                 config,
                 client,

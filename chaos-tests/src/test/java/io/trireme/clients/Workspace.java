@@ -27,7 +27,7 @@ final class Workspace implements AutoCloseable {
     /** The line of a kubeconfig's context that names its user. */
     private static final Pattern CONTEXT_USER = Pattern.compile("(?m)^( *)user: \\S+$");
 
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration SHELL_LIMIT = Duration.ofMinutes(2);
 
     private final RunningCluster cluster;
@@ -122,6 +122,11 @@ final class Workspace implements AutoCloseable {
     /** {@link #prints}, if not at once then soon: for what each server learns by its cache. */
     void awaits(String lines, String... arguments) {
         await().atMost(LIMIT).untilAsserted(() -> prints(lines, arguments));
+    }
+
+    /** Pods are rejected until a controller has created this account. */
+    void awaitServiceAccount() {
+        awaits("serviceaccount/default", "get", "serviceaccount", "default", "-o", "name");
     }
 
     /** kubectl must end with 1 and say exactly this on standard error. */

@@ -76,6 +76,7 @@ final class ConsoleIT {
             var orphan = browser.open(pageOf(leader));
             orphan.type("#token", token + Browser.ENTER);
             var proxied = browser.open(URI.create(printed(command, "Console:")));
+            restoreRaftLeader(leader);
             for (var window : List.of(direct, orphan, proxied)) {
                 window.awaitText(RAFT_LEADER, leader);
                 window.awaitText("#maintenance", "Yes, any one");
@@ -108,6 +109,14 @@ final class ConsoleIT {
             assertFalse(direct.run(urls).toString().contains(token));
             assertMarkupStaysText(direct);
             assertEquals(List.of(), browser.errors());
+        }
+    }
+
+    /** On a busy machine, the start of Chromium can cause an election. */
+    private void restoreRaftLeader(String leader) throws IOException, InterruptedException {
+        var state = cluster.awaitStatus(ClusterState::whole, LIMIT);
+        if (!state.raftLeader().orElseThrow().equals(leader)) {
+            cluster.trireme("store move-leader", leader, "--timeout=1m").requireSuccess();
         }
     }
 

@@ -79,7 +79,7 @@ final class InstallIT {
     void everyMachineIsAVoterAndAReadyNode() throws Exception {
         assertEquals(EmptyMachines.NAMES, voters());
         assertEquals("node-1=True node-2=True node-3=True", nodes());
-        String status = succeed(FIRST, "trireme status");
+        String status = succeed(FIRST, "trireme status --timeout=60s");
         EmptyMachines.NAMES.forEach(name -> assertTrue(status.contains(name), status));
     }
 

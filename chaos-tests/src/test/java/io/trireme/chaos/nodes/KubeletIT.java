@@ -206,7 +206,7 @@ class KubeletIT {
                 terminationGracePeriodSeconds: 600
                 initContainers:
                 - {name: init, BUSYBOX, command: [sh, -c, 'echo init >>/out/order']}
-                - {name: sidecar, BUSYBOX, restartPolicy: Always, startupProbe: {exec: {command: [test, -e, /out/up]}, periodSeconds: 1, failureThreshold: 600},
+                - {name: sidecar, BUSYBOX, restartPolicy: Always, startupProbe: {exec: {command: [test, -e, /out/up]}, timeoutSeconds: 60, periodSeconds: 1, failureThreshold: 600},
                    command: [sh, -c, 'trap "echo sidecar-term >>/out/order; exit" TERM; echo sidecar >>/out/order; touch /out/up; while :; do sleep 0.1; done']}
                 containers:
                 - {name: main, BUSYBOX, readinessProbe: {exec: {command: [grep, -q, main, /out/order]}, timeoutSeconds: 60, periodSeconds: 1},
