@@ -112,6 +112,12 @@ final class HeapQuotaTest {
     }
 
     @Test
+    void aFloodOfLeasesLeavesMemoryForThoseOfNodes() throws InterruptedException {
+        assertEquals(507, fill(LEASES, "").status());
+        assertEquals(201, create(LEASES.replace("default", "kube-node-lease"), "n", "").status());
+    }
+
+    @Test
     void aFloodOfEventsLeavesMemoryForOtherObjects() throws InterruptedException {
         var rejected = fill(DEFAULT + "/events", ",\"involvedObject\":{\"namespace\":\"default\"}");
         assertEquals(507, rejected.status(), rejected.body());

@@ -16,10 +16,11 @@ import java.util.Optional;
  * The check that rejects writes with 507 before stored objects fill the heap.
  *
  * <p>At the limit, creates and updates that raise an object's cost are rejected. A reserve of an
- * eighth above the limit admits what keeps a cluster running: small updates, Leases and the
- * server's own objects. Deletes, updates of objects that are being deleted, Lease renewals and node
- * status are always admitted. Events may use only a quarter of the limit, so that a flood of them
- * does not block other writes.
+ * eighth above the limit admits what keeps a cluster running: small updates and Leases. Tenants can
+ * use that up, so another sixteenth is left for the server's own objects and the Leases of leaders
+ * and nodes. Deletes, updates of objects that are being deleted, Lease renewals and node status are
+ * always admitted. Events may use only a quarter of the limit, so that a flood of them does not
+ * block other writes.
  */
 public final class HeapQuota {
     /** Growth that the reserve admits, such as a longer number or one more condition. */
@@ -48,8 +49,7 @@ public final class HeapQuota {
     static void admitCreate(WriteContext context) {
         var cache = context.resource().cache();
         var memory = cache.memory();
-        boolean essential = context.isServersOwn() || isLease(context);
-        if (memory.costBytes() >= (essential ? reserveEnd(memory) : memory.costBytesMax())) {
+        if (memory.costBytes() >= limit(context, isLease(context))) {
             throw full(memory);
         }
         long eventBytesMax = memory.costBytesMax() / 4;
@@ -72,9 +72,7 @@ public final class HeapQuota {
         }
         int cost = cache.costOf(json);
         int growth = cost - cache.costOf(live.json().bytes());
-        boolean small = growth <= SMALL_GROWTH_BYTES;
-        boolean reserved =
-                (small || context.isServersOwn()) && memory.costBytes() < reserveEnd(memory);
+        boolean reserved = memory.costBytes() < limit(context, growth <= SMALL_GROWTH_BYTES);
         if (growth > 0
                 && !reserved
                 && !isHeartbeat(context, cost)
@@ -83,8 +81,12 @@ public final class HeapQuota {
         }
     }
 
-    private static long reserveEnd(CacheMemory memory) {
-        return memory.costBytesMax() / 8 * 9;
+    private static long limit(WriteContext context, boolean mayUseReserve) {
+        long limit = context.resource().cache().memory().costBytesMax();
+        if (context.isServersOwn() || (mayUseReserve && context.isSystemLease())) {
+            return limit / 16 * 19;
+        }
+        return mayUseReserve ? limit / 8 * 9 : limit;
     }
 
     private static boolean isLease(WriteContext context) {

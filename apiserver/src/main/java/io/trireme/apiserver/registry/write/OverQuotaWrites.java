@@ -6,8 +6,6 @@ import io.trireme.apiserver.registry.object.StoredObject;
 
 import tools.jackson.databind.JsonNode;
 
-import java.util.Set;
-
 /**
  * The creates and updates that a full store still accepts, because deleting depends on them:
  * leaders and nodes must keep their Leases, and controllers and kubelets must report status and
@@ -21,13 +19,10 @@ final class OverQuotaWrites {
     /** Room for the writer's entry in managedFields. */
     private static final int RELEASE_GROWTH_BYTES_MAX = 1 << 10;
 
-    private static final Set<String> SYSTEM_NAMESPACES = Set.of("kube-system", "kube-node-lease");
-
     private OverQuotaWrites() {}
 
     static boolean allowsCreate(WriteContext context, byte[] json) {
-        return context.isServersOwn()
-                || (isSmallLease(context, json) && SYSTEM_NAMESPACES.contains(context.namespace()));
+        return context.isServersOwn() || (isSmallLease(context, json) && context.isSystemLease());
     }
 
     /**

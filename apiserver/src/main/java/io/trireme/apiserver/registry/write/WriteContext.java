@@ -157,6 +157,12 @@ public record WriteContext(
         return user.equals(SERVER);
     }
 
+    /** Whether this is a Lease in a namespace of the leaders or the nodes. */
+    boolean isSystemLease() {
+        return resource.is("coordination.k8s.io", "leases")
+                && (namespace.equals("kube-system") || namespace.equals("kube-node-lease"));
+    }
+
     public boolean dryRun() {
         return options.dryRun();
     }
