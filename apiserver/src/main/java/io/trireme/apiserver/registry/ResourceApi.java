@@ -228,6 +228,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
                                 builtIn,
                                 served,
                                 new ServerMaintenance.Writes(creation, updating, deletion),
+                                feed,
                                 listing,
                                 reader,
                                 remotes,

@@ -4,6 +4,7 @@ import io.trireme.api.GroupVersion;
 import io.trireme.api.definition.CustomDefinition;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.aggregation.RemoteCalls;
+import io.trireme.apiserver.registry.cache.CacheFeed;
 import io.trireme.apiserver.registry.custom.CustomApiServices;
 import io.trireme.apiserver.registry.custom.DefinitionCleanup;
 import io.trireme.apiserver.registry.custom.DefinitionUpkeep;
@@ -19,7 +20,9 @@ import io.trireme.apiserver.registry.write.FirstSteps;
 import io.trireme.apiserver.registry.write.Housekeeping;
 import io.trireme.apiserver.registry.write.SystemObjects;
 import io.trireme.apiserver.registry.write.Updating;
+import io.trireme.store.Revision;
 import io.trireme.store.Store;
+import io.trireme.store.StoreException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +59,7 @@ final class ServerMaintenance implements AutoCloseable {
             BuiltInResources builtIn,
             ServedResources served,
             Writes writes,
+            CacheFeed feed,
             Listing listing,
             ObjectReader reader,
             RemoteCalls remotes,
@@ -136,9 +140,16 @@ final class ServerMaintenance implements AutoCloseable {
                 .ifPresent(chores::add);
         return new Housekeeping(
                 "registry-housekeeping",
-                new FirstSteps(List.of(bootstrap, ranges)),
+                new FirstSteps(List.of(this::requireCaches, bootstrap, ranges)),
                 chores,
                 ROUND_PAUSE);
+    }
+
+    /** In caches that are still loading, every bootstrap object would seem to be missing. */
+    private void requireCaches() throws InterruptedException {
+        if (!parts.feed().await(Revision.ZERO, ROUND_PAUSE)) {
+            throw new StoreException.Unavailable("the watch caches are loading");
+        }
     }
 
     private Housekeeping customDefinitions(StoredDefinitions stored) {

@@ -70,6 +70,7 @@ final class LargeObjectsTest {
         private volatile Runnable afterPageWithMore = () -> {};
         private volatile Runnable beforeDelete = () -> {};
         private final AtomicInteger largeReads = new AtomicInteger();
+        private final AtomicInteger commits = new AtomicInteger();
 
         LimitedStore() {
             super(new InMemoryStore());
@@ -97,6 +98,7 @@ final class LargeObjectsTest {
 
         @Override
         public TransactionOutcome commit(Transaction transaction, AnswerSpace space) {
+            commits.incrementAndGet();
             if (transaction.then().getFirst() instanceof Operation.Delete) {
                 beforeDelete.run();
             }
@@ -157,6 +159,14 @@ final class LargeObjectsTest {
         store.compactAll();
         restart();
         assertAllMaps(registry.get(MAPS).json().path("items"));
+    }
+
+    @Test
+    void aServerDoesNotTryToCreateItsObjectsAgainWhileItLoads() {
+        store.compactAll();
+        store.commits.set(0);
+        restart();
+        assertEquals(0, store.commits.get());
     }
 
     @Test
