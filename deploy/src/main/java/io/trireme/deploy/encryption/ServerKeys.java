@@ -142,7 +142,7 @@ final class ServerKeys {
     /** A client of the etcd API has deleted the keyring, and with it the only data keys. */
     private void putBack(Keyring keyring) {
         log.atWarn().log("the encryption keyring was deleted from the store; writing it again");
-        store.commit(keyring.replacing(Revision.ZERO));
+        store.commitOverQuota(keyring.replacing(Revision.ZERO));
     }
 
     private Codec open(Keyring keyring, Revision revision) throws IOException {

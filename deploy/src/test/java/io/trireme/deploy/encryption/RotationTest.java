@@ -225,8 +225,9 @@ final class RotationTest {
     }
 
     @Test
-    void deletedKeyringIsWrittenAgain() throws Exception {
+    void deletedKeyringIsWrittenAgainEvenInAFullStore() throws Exception {
         var servers = encrypted();
+        servers.storeFull = true;
         servers.stored.commit(Transaction.delete(KeyRange.single(Keyring.KEY)));
         servers.settle();
         assertEquals(secret("one"), value(servers.start("a").store(), key("one")));

@@ -48,6 +48,7 @@ final class TestServers {
     String leader = "a";
     long revisionsSkipped;
     boolean diskFull;
+    boolean storeFull;
     int eraseAttempts;
 
     /** Counts down before and after each change; the server that reaches zero is killed. */
@@ -161,6 +162,9 @@ final class TestServers {
 
         @Override
         public TransactionOutcome commit(Transaction transaction, AnswerSpace space) {
+            if (storeFull && transaction.mayPut()) {
+                throw new StoreException.NoSpace();
+            }
             return change(() -> super.commit(transaction, space));
         }
 
