@@ -80,7 +80,7 @@ final class LogRetention {
         try {
             // A follower that installs a snapshot would otherwise need the next one right after it.
             purge(division, Math.min(checkpoint.getIndex(), member.lowestMatchIndex()));
-        } catch (IOException | ExecutionException | TimeoutException e) {
+        } catch (IOException | ExecutionException | TimeoutException | IllegalStateException e) {
             LOG.atWarn().addKeyValue("reason", e).log("failed to purge the Raft log; will retry");
         }
     }

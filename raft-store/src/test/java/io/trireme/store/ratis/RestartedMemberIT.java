@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -192,7 +193,9 @@ class RestartedMemberIT {
                 put(store, KEY, large);
             }
             Path data = group.dataFolder(group.ids().getFirst());
-            await().until(
+            // The member deletes files during the walk.
+            await().ignoreException(UncheckedIOException.class)
+                    .until(
                             () -> {
                                 try (var files = Files.walk(data)) {
                                     return files.map(path -> path.getFileName().toString())
