@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** One {@code trireme chaos run}. */
 public final class ChaosRun {
-    private static final Duration WHOLE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration WHOLE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
 
     private final Options options;
