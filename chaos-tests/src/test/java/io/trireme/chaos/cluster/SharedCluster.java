@@ -20,8 +20,6 @@ import java.util.Arrays;
 public final class SharedCluster implements ParameterResolver, AfterEachCallback {
     private static final int SERVERS = 3;
     private static final int NODES = 3;
-    private static final ExtensionContext.Namespace STORE =
-            ExtensionContext.Namespace.create(SharedCluster.class);
 
     @Override
     public ExtensionContextScope getTestInstantiationExtensionContextScope(
@@ -39,11 +37,8 @@ public final class SharedCluster implements ParameterResolver, AfterEachCallback
         return of(context);
     }
 
-    /** Kept in the root's store, which closes it when the last test is done. */
     public static RunningCluster of(ExtensionContext context) {
-        return context.getRoot()
-                .getStore(STORE)
-                .getOrComputeIfAbsent("cluster", _ -> start(), RunningCluster.class);
+        return SharedFixture.of(context, RunningCluster.class, SharedCluster::start);
     }
 
     private static RunningCluster start() {

@@ -1,5 +1,7 @@
 package io.trireme.chaos.nodes;
 
+import io.trireme.chaos.cluster.SharedFixture;
+
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -14,7 +16,7 @@ import java.nio.file.Path;
  * their own. After a failure it copies the logs to {@code target/cluster-logs/CLASS/METHOD} and
  * starts the processes that the test had stopped, so that one failure causes no others.
  */
-final class SharedNodes implements ParameterResolver, AfterEachCallback {
+public final class SharedNodes implements ParameterResolver, AfterEachCallback {
     private static final ExtensionContext.Namespace STORE =
             ExtensionContext.Namespace.create(SharedNodes.class);
 
@@ -32,15 +34,16 @@ final class SharedNodes implements ParameterResolver, AfterEachCallback {
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        RealNodes nodes =
-                context.getRoot()
-                        .getStore(STORE)
-                        .getOrComputeIfAbsent("nodes", _ -> start(), RealNodes.class);
+        RealNodes nodes = of(context);
         if (parameter.getParameter().getType() == RealNodes.class) {
             return nodes;
         }
         return context.getStore(STORE)
                 .getOrComputeIfAbsent("namespace", _ -> TestNamespace.create(nodes));
+    }
+
+    private static RealNodes of(ExtensionContext context) {
+        return SharedFixture.of(context, RealNodes.class, SharedNodes::start);
     }
 
     private static RealNodes start() {
@@ -57,7 +60,7 @@ final class SharedNodes implements ParameterResolver, AfterEachCallback {
     @Override
     public void afterEach(ExtensionContext context) throws IOException, InterruptedException {
         if (context.getExecutionException().isPresent()) {
-            RealNodes nodes = context.getRoot().getStore(STORE).get("nodes", RealNodes.class);
+            RealNodes nodes = of(context);
             nodes.cluster()
                     .copyLogs(
                             Path.of(

@@ -1,0 +1,33 @@
+package io.trireme.chaos.cluster;
+
+import io.trireme.chaos.nodes.SharedNodes;
+
+import org.junit.jupiter.api.ClassDescriptor;
+import org.junit.jupiter.api.ClassOrderer;
+import org.junit.jupiter.api.ClassOrdererContext;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The order of test classes: first those with a cluster of their own, then by {@link
+ * SharedFixture}.
+ */
+public final class FixtureOrder implements ClassOrderer {
+    private static final List<Class<?>> FIXTURES = List.of(SharedNodes.class, SharedCluster.class);
+
+    @Override
+    public void orderClasses(ClassOrdererContext context) {
+        context.getClassDescriptors().sort(Comparator.comparingInt(FixtureOrder::fixtureOf));
+    }
+
+    private static int fixtureOf(ClassDescriptor test) {
+        return test.findRepeatableAnnotations(ExtendWith.class).stream()
+                .flatMap(annotation -> Stream.of(annotation.value()))
+                .mapToInt(FIXTURES::indexOf)
+                .max()
+                .orElse(-1);
+    }
+}
