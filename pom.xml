@@ -48,6 +48,7 @@
     <!-- -Dquick: no formatter and no Error Prone, for the inner loop only. -->
     <error-prone.arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -Xep:EqualsGetClass:OFF</error-prone.arg>
     <format.skip>false</format.skip>
+    <aot.skip>false</aot.skip>
   </properties>
 
   <!-- A dependency needs a reason, here. -->
@@ -293,6 +294,7 @@
       <properties>
         <error-prone.arg>-proc:none</error-prone.arg>
         <format.skip>true</format.skip>
+        <aot.skip>true</aot.skip>
       </properties>
     </profile>
   </profiles>

@@ -41,6 +41,26 @@
           </environmentVariables>
         </configuration>
       </plugin>
+      <plugin>
+        <!-- The tests start hundreds of JVMs, and users run them with AOT caches too. -->
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>aot-caches</id><phase>pre-integration-test</phase><goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>${aot.skip}</skip>
+              <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
+              <executable>${maven.multiModuleProjectDirectory}/build/train</executable>
+              <arguments>
+                <argument>./trireme</argument>
+                <argument>${maven.multiModuleProjectDirectory}/deploy/target/dist/aot</argument>
+                <argument>${project.build.directory}/aot-caches.log</argument>
+                <argument>1</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
   <profiles>
