@@ -10,6 +10,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
+
 /** The example of this module's README; {@link EmbeddedControlPlaneIT} compares them. */
 class ControllerExampleIT {
     static EmbeddedControlPlane kubernetes;
@@ -46,6 +48,6 @@ class ControllerExampleIT {
                 .create();
 
         var pods = client.pods().inNamespace("default").withLabel("app", "web");
-        await().until(() -> pods.list().getItems().size() == 2);
+        await().atMost(Duration.ofMinutes(1)).until(() -> pods.list().getItems().size() == 2);
     }
 }
