@@ -59,7 +59,7 @@ tuning() {
   case $1 in
     server) common+=(-Xms64m "-Xmx${TRIREME_HEAP_MAX:-$(default_server_heap)}"
       -XX:+UseG1GC -XX:+UseTransparentHugePages
-      # An array of half a region bypasses the young generation and starts a marking cycle. No stored object is that large.
+      # An array of half a region bypasses the young generation and starts a marking cycle. API objects are smaller.
       -XX:G1HeapRegionSize=4m
       -XX:MaxMetaspaceSize=192m -XX:ReservedCodeCacheSize=96m -Xss512k
       -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500

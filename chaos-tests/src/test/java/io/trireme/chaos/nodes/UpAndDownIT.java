@@ -90,7 +90,8 @@ final class UpAndDownIT {
                         "3600")
                 .requireSuccess();
         kubectl("wait", "--for=condition=Ready", "--timeout=2m", "pod/tool").requireSuccess();
-        assertTrue(trireme("status", "--timeout=60s").requireSuccess().out().contains("172.30.0.101"));
+        assertTrue(
+                trireme("status", "--timeout=60s").requireSuccess().out().contains("172.30.0.101"));
         trireme("store", "member", "list").requireSuccess();
         String logs = trireme("logs", "node-1").requireSuccess().out();
         assertTrue(logs.contains("node-1-agent.log") && logs.contains("msg="), logs);
