@@ -74,7 +74,9 @@ public final class Leave {
         machine.report(
                 options.dryRun()
                         ? "Nothing was changed (--dry-run)."
-                        : "This machine has left the cluster.");
+                        : options.force()
+                                ? "The cluster's state was removed from this machine."
+                                : "This machine has left the cluster.");
         return steps.stream().map(Step::description).toList();
     }
 
@@ -113,14 +115,23 @@ public final class Leave {
     private void planRecoveryKey(Optional<ServerConfig> server) throws IOException {
         MachineFiles files = machine.files();
         Path backups = server.map(config -> config.backups().directory()).orElse(files.backups());
-        if (!MachineFiles.hasContent(backups) || !Files.exists(files.recoveryKey())) {
+        boolean hasBackups = MachineFiles.hasContent(backups);
+        boolean mayBeLastCopy = options.force() || options.deleteCluster();
+        if (!(hasBackups || mayBeLastCopy) || !Files.exists(files.recoveryKey())) {
             return;
         }
         String cluster = server.map(ServerConfig::clusterId).orElse(UUID.randomUUID().toString());
         Path kept = files.etc().resolve("recovery-" + cluster.replaceAll("[^\\w-]", "_") + ".key");
         steps.add(
                 new Step(
-                        "keep the backups in " + backups + ", and their recovery key as " + kept,
+                        hasBackups
+                                ? "keep the backups in "
+                                        + backups
+                                        + ", and their recovery key as "
+                                        + kept
+                                : "keep the recovery key as "
+                                        + kept
+                                        + ", for backups stored elsewhere",
                         () ->
                                 MachineFiles.write(
                                         kept,

@@ -149,6 +149,15 @@ final class MachineCleanupTest {
     }
 
     @Test
+    void possiblyLastCopyOfTheRecoveryKeyStaysWithoutLocalBackups() throws Exception {
+        install(Map.of());
+
+        forceLeave();
+
+        assertEquals("key", Files.readString(files.etc().resolve("recovery-id.key")));
+    }
+
+    @Test
     void serverThatLostItsConfigurationDoesNotLeaveAsAWorker() throws Exception {
         install(Map.of());
         Files.delete(files.serverConfig());
