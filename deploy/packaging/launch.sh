@@ -89,7 +89,8 @@ tuning() {
 
 # jvm_options COMMAND AOT_DIRECTORY
 jvm_options() {
-  local aot=$2 common=()
+  # The JVM's own warnings would go to standard output, and so into a redirected kubeconfig or JSON.
+  local aot=$2 common=(-Xlog:disable -Xlog:all=warning:stderr)
   if [ -n "${TRIREME_LOG_FILE:-}" ]; then
     common+=("-Dtrireme.log.file=$TRIREME_LOG_FILE" -Dlogback.configurationFile=logback-file.xml)
   elif [ "$1" = server ] || [ "$1" = agent ] || [ "$1" = hollow-nodes ] || [ "$1" = balancer ] || [ "$1" = haproxy ]; then
@@ -107,9 +108,9 @@ jvm_options() {
     [ "$role" != server ] || common+=(-XX:Tier4InvocationThreshold=600 -XX:Tier4MinInvocationThreshold=100
       -XX:Tier4CompileThreshold=2000)
   elif [ -f "$aot/$role.aot" ]; then
-    common+=("-XX:AOTCache=$aot/$role.aot" '-Xlog:aot*=off' '-Xlog:cds*=off')
+    common+=("-XX:AOTCache=$aot/$role.aot" '-Xlog:aot*=off,cds*=off:stderr')
   fi
-  [ ${#common[@]} = 0 ] || printf '%s\n' "${common[@]}"
+  printf '%s\n' "${common[@]}"
   tuning "$1"
 }
 

@@ -80,8 +80,7 @@ final class PackageScriptsTest {
                 ended.lines().subList(ended.lines().indexOf("-cp") + 1, ended.lines().size()));
     }
 
-    @Test
-    void hintsOfAPackageNameTheCommandOnThePath(@TempDir Path empty) throws Exception {
+    private void installWithRealRuntime() throws Exception {
         install("one");
         write(
                 "builds/current/runtime/bin/java",
@@ -94,6 +93,23 @@ final class PackageScriptsTest {
                         .formatted(
                                 System.getProperty("java.home"),
                                 System.getProperty("java.class.path")));
+    }
+
+    @Test
+    void warningsOfTheJvmStayOutOfStandardOutput() throws Exception {
+        installWithRealRuntime();
+        Path output = root.resolve("output");
+        String script = "TRIREME_JAVA_OPTIONS=-Xmn16m bash \"$0\" --version >\"$1\"";
+
+        var ended = run("sh", "-c", script, home + "/bin/trireme", output.toString());
+
+        assertTrue(ended.lines().toString().contains("[warning]"), ended::toString);
+        assertFalse(Files.readString(output).contains("[warning]"));
+    }
+
+    @Test
+    void hintsOfAPackageNameTheCommandOnThePath(@TempDir Path empty) throws Exception {
+        installWithRealRuntime();
 
         var ended = run("bash", home + "/bin/trireme", "logs", "--dir", empty.toString());
 
