@@ -57,7 +57,7 @@ public record UpgradeCheck(String server, List<String> problems, List<String> no
         long quorum = voters.values().stream().filter(votes -> votes).count() / 2 + 1;
         if (healthyVoters < quorum) {
             problems.add(
-                    "without %s, %d healthy voting members remain, and a quorum is %d"
+                    "without %s, the number of healthy voting members is %d, and a quorum is %d"
                             .formatted(server, healthyVoters, quorum));
         }
         var notes = new ArrayList<String>();

@@ -32,7 +32,7 @@ final class UpgradeCheckTest {
         assertEquals(
                 List.of(
                         "c is not ready: no process",
-                        "without b, 1 healthy voting members remain, and a quorum is 2"),
+                        "without b, the number of healthy voting members is 1, and a quorum is 2"),
                 check("b", A, B, down).problems());
     }
 
