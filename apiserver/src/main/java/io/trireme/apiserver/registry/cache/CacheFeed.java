@@ -34,6 +34,7 @@ public final class CacheFeed implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CacheFeed.class);
     private static final KeyRange OBJECTS = KeyRange.prefix(Bytes.utf8(StorageKeys.ROOT));
     private static final Duration POLL_LIMIT = Duration.ofSeconds(5);
+    private static final Duration LOADING_POLL_LIMIT = Duration.ofMillis(10);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
     /** How much is read into new caches before the watch is polled again. */
@@ -250,9 +251,17 @@ public final class CacheFeed implements AutoCloseable {
         return Optional.empty();
     }
 
+    /** Only a returning poll makes the caches ready, and in a quiet store no event ends it. */
+    private Duration pollLimit() {
+        if (nextFill().isPresent()) {
+            return Duration.ZERO;
+        }
+        return reasonNotReady().isPresent() ? LOADING_POLL_LIMIT : POLL_LIMIT;
+    }
+
     private void follow(Watch opened, Revision current) throws InterruptedException {
         while (true) {
-            switch (opened.poll(nextFill().isPresent() ? Duration.ZERO : POLL_LIMIT)) {
+            switch (opened.poll(pollLimit())) {
                 case Watch.Events(var events, var upTo) -> {
                     if (fills.isEmpty() && !loaded()) {
                         replay(events);
