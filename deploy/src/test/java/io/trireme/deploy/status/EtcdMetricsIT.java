@@ -130,6 +130,11 @@ final class EtcdMetricsIT {
         store.commit(Transaction.put(Bytes.utf8("/k"), Bytes.wrap(new byte[1_000])));
     }
 
+    /** A commit can return before a follower has applied it; a linearizable read waits for that. */
+    private static void awaitApplied(RatisStore store) {
+        var _ = store.currentRevision();
+    }
+
     private static Set<String> roundTripPeers(RatisStore store) {
         return Pattern.compile("etcd_network_peer_round_trip\\w*\\{To=\"([^\"]*)\"")
                 .matcher(text(store))
@@ -181,6 +186,7 @@ final class EtcdMetricsIT {
         openAll();
         put(leader());
         for (RatisStore store : stores.values()) {
+            awaitApplied(store);
             double committed = value(store, "etcd_server_proposals_committed_total");
             double applied = value(store, "etcd_server_proposals_applied_total");
             double fsyncs = value(store, FSYNCS + "_count");
@@ -207,6 +213,7 @@ final class EtcdMetricsIT {
             assertTrue(value(store, WRITES + "_sum") > 0);
             // RocksDB's memory buffer grows by blocks; this takes one of its own.
             store.commit(Transaction.put(Bytes.utf8("/large"), Bytes.wrap(new byte[LARGE])));
+            awaitApplied(store);
             await().atMost(LIMIT)
                     .until(() -> value(store, "trireme_store_files_bytes") >= files + LARGE);
             assertTrue(value(store, "etcd_mvcc_db_total_size_in_bytes") >= size + LARGE);
