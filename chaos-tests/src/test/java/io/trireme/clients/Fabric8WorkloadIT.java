@@ -59,11 +59,12 @@ class Fabric8WorkloadIT {
         var web = client.apps().deployments().inNamespace(own).withName("web");
         awaitRevision(web, "1");
 
-        Deployment _ = web.edit(Fabric8WorkloadIT::withNewImage);
+        Conflicts.retry(() -> web.edit(Fabric8WorkloadIT::withNewImage));
         awaitRevision(web, "2");
         assertEquals(List.of("nginx:2"), images(own));
 
-        Deployment _ = web.rolling().undo();
+        // The controller still updates status.terminatingReplicas while the old pods terminate.
+        Conflicts.retry(() -> web.rolling().undo());
         awaitRevision(web, "3");
         assertEquals(List.of("nginx:1.27"), images(own));
 

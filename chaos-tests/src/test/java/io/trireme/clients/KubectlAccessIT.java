@@ -34,8 +34,7 @@ class KubectlAccessIT {
                 "--role=reader",
                 "--user=jane");
 
-        // Within moments: every server decides by its own cache.
-        shop.awaits("yes", "auth", "can-i", "get", "pods", JANE);
+        awaitJaneAllowed("get", "pods");
 
         shop.prints("yes", "auth", "can-i", "list", "deployments.apps", JANE);
         refusesJane("delete", "pods");
@@ -52,6 +51,14 @@ class KubectlAccessIT {
         String list = shop.succeed("auth", "can-i", "--list", JANE);
         assertTrue(list.contains("pods [] [] [get list]"), () -> list);
         assertTrue(list.contains("deployments.apps [] [] [get list]"), () -> list);
+    }
+
+    /** Each server authorizes from its own cache, and the load balancer may pick any server. */
+    private void awaitJaneAllowed(String verb, String resource) throws Exception {
+        for (String server : shop.cluster().servers()) {
+            String option = "--server=" + shop.cluster().apiAddress(server);
+            shop.awaits("yes", "auth", "can-i", verb, resource, JANE, option);
+        }
     }
 
     private void refusesJane(String verb, String resource) throws Exception {
@@ -77,7 +84,7 @@ class KubectlAccessIT {
                 "--verb=create,update,get",
                 "--resource=roles.rbac.authorization.k8s.io");
         shop.succeed("create", "rolebinding", "editors", "--role=editor", "--user=jane");
-        shop.awaits("yes", "auth", "can-i", "create", "roles", JANE);
+        awaitJaneAllowed("create", "roles");
 
         var refused = shop.run("create", "role", "more", "--verb=get", "--resource=secrets", JANE);
 

@@ -79,7 +79,8 @@ class KubectlApplyIT {
         assertTrue(diff.out().contains("-      - image: nginx:1.27\n"), diff::describe);
         assertTrue(diff.out().contains("+      - image: nginx:1.28\n"), diff::describe);
         shop.prints("deployment.apps/web configured", "apply", "-f", changed);
-        shop.prints("", "diff", "-f", changed);
+        // After repeated conflicts with the rollout, kubectl diffs two versions of the status.
+        shop.awaits("", "diff", "-f", changed);
     }
 
     @Test

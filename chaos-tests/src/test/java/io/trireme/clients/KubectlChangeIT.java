@@ -54,13 +54,13 @@ class KubectlChangeIT {
         // Until its controller is done the object changes between kubectl's look and its patch.
         shop.succeed("rollout", "status", "deployment/web", "--timeout=60s");
         shop.awaits(
-                "NewReplicaSetAvailable 3",
+                "NewReplicaSetAvailable 3 0",
                 "get",
                 "deployment",
                 "web",
                 "-o",
                 "jsonpath={.status.conditions[?(@.type==\"Progressing\")].reason}"
-                        + " {.status.availableReplicas}");
+                        + " {.status.availableReplicas} {.status.terminatingReplicas}");
         shop.prints(
                 PATCHED + " (no change)",
                 "patch",

@@ -51,9 +51,10 @@ class OfficialWorkloadIT {
         }
         awaitRevision("1");
 
-        setImage("nginx:2");
+        Conflicts.retry(() -> setImage("nginx:2"));
         awaitRevision("2");
-        undo();
+        // The controller still updates status.terminatingReplicas while the old pods terminate.
+        Conflicts.retry(this::undo);
         awaitRevision("3");
 
         var sets = apps.listNamespacedReplicaSet(own).execute().getItems();
