@@ -14,11 +14,15 @@ import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.loop.SharedStock;
+import io.trireme.controllers.workload.SlowStart;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Gives nodes their ranges of pod addresses. One worker, and {@link SharedStock}, see to it that no
@@ -31,6 +35,11 @@ public final class NodeIpamLoop {
 
     /** How long a node that got nothing waits, unless another one goes. */
     private static final Duration EXHAUSTED_WAIT = Duration.ofMinutes(5);
+
+    /** Each plan reads all nodes and waits for the cache, so waiting nodes share one. */
+    private static final int BATCH_MAX = 255;
+
+    private static final SlowStart WRITES = new SlowStart(16);
 
     private final ClusterCaches caches;
     private final ClusterCidrs cidrs;
@@ -63,10 +72,12 @@ public final class NodeIpamLoop {
                 term -> new NodeIpamLoop(caches, cidrs, term)::reconcile);
     }
 
+    private static Stream<ObjectKey> waiting(List<Node> nodes) {
+        return nodes.stream().filter(node -> PodCidrPlan.of(node).isEmpty()).map(ObjectKey::of);
+    }
+
     private static void wakeWaiting(ClusterCaches caches, WorkQueue<String> queue) {
-        caches.nodes().list().stream()
-                .filter(node -> PodCidrPlan.of(node).isEmpty())
-                .forEach(node -> queue.add(node.getMetadata().getName()));
+        waiting(caches.nodes().list()).forEach(node -> queue.add(node.name()));
     }
 
     private Optional<Duration> reconcile(String name) throws InterruptedException {
@@ -81,20 +92,30 @@ public final class NodeIpamLoop {
         if (!isWaiting(key)) {
             return Optional.empty();
         }
-        Optional<List<String>> ranges = PodCidrPlan.plan(cidrs, caches.nodes().list());
+        List<Node> all = caches.nodes().list();
+        List<ObjectKey> batch =
+                Stream.concat(Stream.of(key), waiting(all)).distinct().limit(BATCH_MAX).toList();
+        List<List<String>> ranges = PodCidrPlan.plan(cidrs, all, batch.size());
         if (ranges.isEmpty()) {
             tell(key, "CIDRNotAvailable");
             return Optional.of(EXHAUSTED_WAIT);
         }
-        Map<String, Object> spec =
-                Map.of("podCIDR", ranges.get().getFirst(), "podCIDRs", ranges.get());
-        stock.write(
-                () ->
-                        nodes.patch(
-                                ObjectKey.clusterScoped(name),
-                                PatchType.MERGE,
-                                Map.of("spec", spec)));
+        // This node is written first, and the others have their own keys if the batch stops early.
+        var failures =
+                WRITES.run(
+                                IntStream.range(0, ranges.size())
+                                        .mapToObj(i -> assignment(batch.get(i), ranges.get(i)))
+                                        .toList())
+                        .failures();
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
+        }
         return Optional.empty();
+    }
+
+    private Callable<Node> assignment(ObjectKey node, List<String> ranges) {
+        Map<String, Object> spec = Map.of("podCIDR", ranges.getFirst(), "podCIDRs", ranges);
+        return () -> stock.write(() -> nodes.patch(node, PatchType.MERGE, Map.of("spec", spec)));
     }
 
     private boolean isWaiting(ObjectKey key) {

@@ -9,7 +9,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Which ranges of pod addresses a node gets. What nodes have is taken, whoever gave it, even if it
@@ -32,23 +32,34 @@ final class PodCidrPlan {
         return only == null || only.isEmpty() ? List.of() : List.of(only);
     }
 
-    /** One free range of each cluster range; empty when one of them has none. */
-    static Optional<List<String>> plan(ClusterCidrs cidrs, List<Node> nodes) {
+    /** For each of up to {@code count} nodes, one free range of each cluster range. */
+    static List<List<String>> plan(ClusterCidrs cidrs, List<Node> nodes, int count) {
         List<IpRange> taken = new ArrayList<>(cidrs.reserved());
         for (Node node : nodes) {
             of(node).forEach(range -> IpRange.find(range).ifPresent(taken::add));
         }
-        List<String> planned = new ArrayList<>();
-        for (Block block : cidrs.blocks()) {
-            int free = firstFree(taken(block, taken), block.count());
-            if (free < 0) {
-                return Optional.empty();
+        List<List<String>> byBlock =
+                cidrs.blocks().stream().map(block -> free(block, taken, count)).toList();
+        int complete = byBlock.stream().mapToInt(List::size).min().orElse(0);
+        return IntStream.range(0, complete)
+                .mapToObj(node -> byBlock.stream().map(free -> free.get(node)).toList())
+                .toList();
+    }
+
+    private static List<String> free(Block block, List<IpRange> ranges, int countMax) {
+        BitSet taken = taken(block, ranges);
+        int shift = block.range().address().width() - block.nodeLength();
+        List<String> free = new ArrayList<>();
+        while (free.size() < countMax) {
+            int index = firstFree(taken, block.count());
+            if (index < 0) {
+                break;
             }
-            int shift = block.range().address().width() - block.nodeLength();
-            IpAddress first = block.range().nth(BigInteger.valueOf(free).shiftLeft(shift));
-            planned.add(first.canonical() + "/" + block.nodeLength());
+            taken.set(index);
+            IpAddress first = block.range().nth(BigInteger.valueOf(index).shiftLeft(shift));
+            free.add(first.canonical() + "/" + block.nodeLength());
         }
-        return Optional.of(planned);
+        return free;
     }
 
     private static BitSet taken(Block block, List<IpRange> ranges) {

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 
 class PodCidrPlanTest {
     /** Of 10.244.0.0/22, four nodes get a /24 each. */
@@ -33,9 +32,9 @@ class PodCidrPlanTest {
     void nodeGets(String name, String taken, String expected) {
         var cidrs = ClusterCidrs.parse(List.of("10.244.0.0/22"), 24, 64, List.of());
 
-        var plan = PodCidrPlan.plan(cidrs, nodes(taken));
+        var plan = PodCidrPlan.plan(cidrs, nodes(taken), 1);
 
-        assertEquals(Optional.ofNullable(expected).map(List::of), plan);
+        assertEquals(expected == null ? List.of() : List.of(List.of(expected)), plan);
     }
 
     @Test
@@ -43,9 +42,9 @@ class PodCidrPlanTest {
         var cidrs = ClusterCidrs.parse(List.of("fd00:10::/63", "10.244.0.0/16"), 24, 64, List.of());
 
         assertEquals(
-                Optional.of(List.of("fd00:10:0:1::/64", "10.244.1.0/24")),
-                PodCidrPlan.plan(cidrs, nodes("fd00:10::/64 10.244.0.0/24")));
-        assertEquals(Optional.empty(), PodCidrPlan.plan(cidrs, nodes("fd00:10::/62")));
+                List.of(List.of("fd00:10:0:1::/64", "10.244.1.0/24")),
+                PodCidrPlan.plan(cidrs, nodes("fd00:10::/64 10.244.0.0/24"), 2));
+        assertEquals(List.of(), PodCidrPlan.plan(cidrs, nodes("fd00:10::/62"), 1));
     }
 
     @Test
@@ -54,7 +53,19 @@ class PodCidrPlanTest {
                 ClusterCidrs.parse(
                         List.of("10.0.0.0/16"), 24, 64, List.of("10.0.0.0/23", "fd00::/112"));
 
-        assertEquals(Optional.of(List.of("10.0.2.0/24")), PodCidrPlan.plan(cidrs, List.of()));
+        assertEquals(List.of(List.of("10.0.2.0/24")), PodCidrPlan.plan(cidrs, List.of(), 1));
+    }
+
+    @Test
+    void aBatchGetsDistinctRangesUntilNoneIsLeft() {
+        var cidrs = ClusterCidrs.parse(List.of("10.244.0.0/22"), 24, 64, List.of());
+
+        assertEquals(
+                List.of(
+                        List.of("10.244.2.0/24"),
+                        List.of("10.244.3.0/24"),
+                        List.of("10.244.0.0/24")),
+                PodCidrPlan.plan(cidrs, nodes("10.244.1.0/24"), 5));
     }
 
     @Test
