@@ -25,6 +25,9 @@ final class PullPolicy {
 
     /** An image that may move is pulled each time. One that cannot be parsed is not. */
     static String of(String image) {
-        return LATEST.matches(image) ? "Always" : "IfNotPresent";
+        // Most images have another tag, and the pattern is slow.
+        boolean pinned =
+                image.lastIndexOf(':') > image.lastIndexOf('/') && !image.contains(":latest");
+        return !pinned && LATEST.matches(image) ? "Always" : "IfNotPresent";
     }
 }

@@ -2,6 +2,7 @@ package io.trireme.apiserver.registry.admission;
 
 import io.trireme.api.GroupResource;
 import io.trireme.api.kinds.Fields;
+import io.trireme.apiserver.Derived;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ObjectMeta;
@@ -25,10 +26,12 @@ public final class PodPriority implements Admission {
 
     private final ObjectReader cached;
     private final LiveReader live;
+    private final Derived<Optional<ObjectNode>> defaultClass;
 
     public PodPriority(ObjectReader cached, LiveReader live) {
         this.cached = cached;
         this.live = live;
+        this.defaultClass = Derived.from(cached, List.of(CLASSES), this::findDefaultClass);
     }
 
     @Override
@@ -41,7 +44,8 @@ public final class PodPriority implements Admission {
             return;
         }
         String name = spec.path("priorityClassName").asString("");
-        var found = name.isEmpty() ? defaultClass() : Optional.of(classNamed(request, name));
+        var found =
+                name.isEmpty() ? defaultClass.present() : Optional.of(classNamed(request, name));
         int value = found.map(one -> one.path("value").asInt(0)).orElse(0);
         String preemption =
                 found.map(one -> one.path("preemptionPolicy").asString(""))
@@ -142,7 +146,7 @@ public final class PodPriority implements Admission {
     }
 
     /** Of several default classes the one with the lowest value counts. */
-    private Optional<ObjectNode> defaultClass() {
+    private Optional<ObjectNode> findDefaultClass() {
         return cached.list(CLASSES, "").stream()
                 .filter(PodPriority::isDefault)
                 .min((a, b) -> Integer.compare(a.path("value").asInt(), b.path("value").asInt()));

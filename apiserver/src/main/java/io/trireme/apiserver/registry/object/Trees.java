@@ -68,11 +68,12 @@ public final class Trees {
 
     /** As {@link #sameStored}, whenever the managers wrote what they own. */
     public static boolean sameButTimes(ObjectNode a, ObjectNode b) {
-        return same(withoutTimes(ordered(a)), withoutTimes(ordered(b)));
+        return same(withoutTimes(a), withoutTimes(b));
     }
 
     private static ObjectNode withoutTimes(ObjectNode object) {
-        var copy = object.deepCopy();
+        var copy = ordered(object);
+        copy.set("metadata", copy.get("metadata").deepCopy());
         for (var entry : copy.path("metadata").path("managedFields")) {
             if (entry instanceof ObjectNode one) {
                 one.remove("time");
