@@ -46,7 +46,9 @@ public final class ClientCertificates {
     private static final String UID_OID = "1.3.6.1.4.1.57683.2";
 
     private static final String UID = "KUBERNETESUID";
-    private static final int CACHE_MAX = 1024;
+
+    /** Nodes call in turn, so a cache with fewer entries than connections would never hit. */
+    private static final int CACHE_MAX = 8192;
 
     /** The search for a chain grows fast with the number of certificates to choose from. */
     private static final int INTERMEDIATES_MAX = 5;
