@@ -18,6 +18,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpTimeoutException;
+import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
@@ -49,8 +50,17 @@ public final class HttpTransport implements ApiTransport {
     private final HttpClient client;
 
     public HttpTransport(HttpTransportConfig config) {
+        this(config, ServerChoice.PATIENCE);
+    }
+
+    /**
+     * @param patience how long a call may wait for its response before later calls go to the next
+     *     server; 300 ms by default. Each move can cost a TLS handshake, so many clients of one
+     *     busy cluster need more.
+     */
+    public HttpTransport(HttpTransportConfig config, Duration patience) {
         this.config = requireNonNull(config, "config");
-        this.choice = new ServerChoice(config.servers().size());
+        this.choice = new ServerChoice(config.servers().size(), patience);
         this.callbacks =
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofVirtual().name("http-client-", 0).factory());

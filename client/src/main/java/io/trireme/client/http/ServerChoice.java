@@ -6,15 +6,18 @@ import java.util.SequencedSet;
 
 /**
  * Which of several servers a call begins with: always the same, until that one fails or leaves a
- * call without an answer for {@link #PATIENCE}. A machine that lost its power refuses nothing and
- * ends no connection, so waiting is all that tells. The call that waits is not disturbed: if the
- * server is only slow it is answered late, and the others meanwhile elsewhere.
+ * call without an answer for too long. A machine that lost its power refuses nothing and ends no
+ * connection, so waiting is all that tells. The call that waits is not disturbed: if the server is
+ * only slow it is answered late, and the others meanwhile elsewhere.
  *
  * <p>Servers are named by their index, times are nanoseconds of one monotonic clock. Any thread may
  * use it.
  */
 final class ServerChoice {
-    /** Shorter than anybody waits who then tries again, such as a candidate for a lease. */
+    /**
+     * The default. Shorter than anybody waits who then tries again, such as a candidate for a
+     * lease.
+     */
     static final Duration PATIENCE = Duration.ofMillis(300);
 
     /** A call without an answer yet; each is equal to itself only. */
@@ -29,13 +32,15 @@ final class ServerChoice {
     }
 
     private final int count;
+    private final long patienceNanos;
 
     /** Oldest first; one that has moved the choice on is gone from here, so each does so once. */
     private final SequencedSet<Wait> waits = new LinkedHashSet<>();
 
     private int preferred;
 
-    ServerChoice(int count) {
+    ServerChoice(int count, Duration patience) {
+        this.patienceNanos = patience.toNanos();
         this.count = count;
     }
 
@@ -66,8 +71,8 @@ final class ServerChoice {
         leave(server);
     }
 
-    private static boolean tooLong(Wait wait, long now) {
-        return now - wait.since >= PATIENCE.toNanos();
+    private boolean tooLong(Wait wait, long now) {
+        return now - wait.since >= patienceNanos;
     }
 
     /** Several calls that find out the same move the choice on once. */

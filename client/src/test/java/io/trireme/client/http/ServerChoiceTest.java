@@ -7,7 +7,16 @@ import org.junit.jupiter.api.Test;
 class ServerChoiceTest {
     private static final long PATIENCE = ServerChoice.PATIENCE.toNanos();
 
-    private final ServerChoice choice = new ServerChoice(3);
+    private final ServerChoice choice = new ServerChoice(3, ServerChoice.PATIENCE);
+
+    @Test
+    void aPatientClientKeepsASlowServer() {
+        var patient = new ServerChoice(3, ServerChoice.PATIENCE.multipliedBy(10));
+        var _ = patient.begin(0, 0);
+
+        assertEquals(0, patient.first(10 * PATIENCE - 1));
+        assertEquals(1, patient.first(10 * PATIENCE));
+    }
 
     @Test
     void serverThatAnswersIsKept() {

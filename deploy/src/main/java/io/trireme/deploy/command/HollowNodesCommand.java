@@ -26,6 +26,8 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,9 @@ public final class HollowNodesCommand implements Callable<Integer> {
     private static final Logger log = LoggerFactory.getLogger(HollowNodesCommand.class);
 
     private static final Duration READY_POLL = Duration.ofMillis(250);
+
+    /** The kubelet's timeout for a heartbeat. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     @Option(
             names = "--server",
@@ -74,12 +79,11 @@ public final class HollowNodesCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         var metrics = new MetricRegistry();
         Deque<AutoCloseable> opened = new ArrayDeque<>();
+        log.atInfo().addKeyValue("servers", servers).log("waiting until a server is ready");
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i);
-            var transport = transport(name);
-            if (i == 0) {
-                awaitServer(transport);
-            }
+            var transport = transport(name, i);
+            awaitServer(transport);
             opened.push(transport);
             opened.push(
                     HollowNode.open(
@@ -103,20 +107,23 @@ public final class HollowNodesCommand implements Callable<Integer> {
         return 0;
     }
 
-    private HttpTransport transport(String name) throws IOException {
+    private HttpTransport transport(String name, int number) throws IOException {
         Path ca = pki.resolve("ca.crt");
         Path certificate = pki.resolve("node-" + name + ".crt");
         Path key = pki.resolve("node-" + name + ".key");
         CertificateCheck.require(ca, certificate, key, InstantSource.system().instant());
+        var order = new ArrayList<>(servers);
+        Collections.rotate(order, -number);
         return new HttpTransport(
-                HttpTransportConfig.of(servers, TlsContexts.mutual(ca, certificate, key)));
+                HttpTransportConfig.of(order, TlsContexts.mutual(ca, certificate, key)), PATIENCE);
     }
 
     /**
-     * Nodes and servers of a local cluster start together; until one is ready nodes can only fail.
+     * Nodes and servers of a local cluster start together. This call also opens the node's
+     * connection: concurrent first calls would each open one.
      */
-    private void awaitServer(HttpTransport transport) throws InterruptedException {
-        log.atInfo().addKeyValue("servers", servers).log("waiting until a server is ready");
+    private static void awaitServer(HttpTransport transport) throws InterruptedException {
+
         while (!isReady(transport)) {
             Thread.sleep(READY_POLL);
         }
