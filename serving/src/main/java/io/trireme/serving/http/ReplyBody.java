@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
@@ -15,7 +16,7 @@ import java.util.zip.GZIPOutputStream;
  * its length, one that grows past {@link #GZIP_ABOVE_BYTES} is compressed if the client takes that,
  * and one that is flushed (a watch) goes out as it comes.
  */
-final class ReplyBody implements BodySink {
+final class ReplyBody implements BodySink, AutoCloseable {
     /** Kubernetes compresses bodies that are larger than this. */
     static final int GZIP_ABOVE_BYTES = 128 * 1024;
 
@@ -30,12 +31,20 @@ final class ReplyBody implements BodySink {
 
     private final ReplyChannel channel;
     private final FanOut fanOut;
+    private final Semaphore bulkPermits;
     private final Head head;
     private final boolean gzipAccepted;
     private ByteArrayOutputStream held = new ByteArrayOutputStream(1024);
     private OutputStream compressed;
+    private boolean bulk;
 
-    ReplyBody(ReplyChannel channel, FanOut fanOut, Head head, boolean gzipAccepted) {
+    ReplyBody(
+            ReplyChannel channel,
+            FanOut fanOut,
+            Semaphore bulkPermits,
+            Head head,
+            boolean gzipAccepted) {
+        this.bulkPermits = bulkPermits;
         this.fanOut = fanOut;
         this.channel = channel;
         this.head = head;
@@ -73,6 +82,8 @@ final class ReplyBody implements BodySink {
             held.write(buffer, 0, length);
             return true;
         }
+        bulk = bulkPermits.tryAcquire();
+        channel.bulk(bulk);
         commit(gzipAccepted);
         return false;
     }
@@ -86,12 +97,13 @@ final class ReplyBody implements BodySink {
             compressed.flush();
         }
         channel.flush();
+        endBulk();
     }
 
     @Override
     public boolean relay(BodySource source, Duration limit)
             throws IOException, InterruptedException {
-        if (held != null) {
+        if (held != null || bulk) {
             flush();
         }
         new Relay(channel, this::sendWhole, source, fanOut).run(limit);
@@ -125,7 +137,25 @@ final class ReplyBody implements BodySink {
         } else if (compressed != null) {
             compressed.close();
         }
+        endBulk();
         channel.finish();
+    }
+
+    /** Keeps the permit until the client has read what it allowed. */
+    private void endBulk() throws IOException {
+        if (bulk) {
+            channel.bulk(false);
+            channel.awaitCapacity();
+            close();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (bulk) {
+            bulk = false;
+            bulkPermits.release();
+        }
     }
 
     private void commit(boolean gzip) throws IOException {

@@ -30,6 +30,9 @@ final class ReplyChannel {
     /** Bytes on their way that let the next write through. */
     static final int IN_FLIGHT_MAX = 128 * 1024;
 
+    /** The same for a body with a bulk permit. */
+    static final int BULK_IN_FLIGHT_MAX = 1024 * 1024;
+
     /** Larger writes are cut, so that a slow client still shows progress. */
     static final int SLICE_MAX = 32 * 1024;
 
@@ -38,6 +41,8 @@ final class ReplyChannel {
 
     // Guarded by this.
     private int inFlightBytes;
+    private boolean bulk;
+    private int unflushedBytes;
     private boolean progress;
     private boolean gone;
     private boolean draining;
@@ -260,10 +265,24 @@ final class ReplyChannel {
             }
         }
         inFlightBytes += bytes;
+        if (bulk) {
+            unflushedBytes += bytes;
+            if (unflushedBytes >= BULK_IN_FLIGHT_MAX / 4) {
+                unflushedBytes = 0;
+                channel.flush();
+            }
+        }
+    }
+
+    /** In bulk, the writer runs ahead of the event loop instead of taking turns with it. */
+    synchronized void bulk(boolean value) {
+        bulk = value;
     }
 
     private synchronized boolean mustWait(int bytes) {
-        return isOpen() && inFlightBytes > 0 && inFlightBytes + bytes > IN_FLIGHT_MAX;
+        return isOpen()
+                && inFlightBytes > 0
+                && inFlightBytes + bytes > (bulk ? BULK_IN_FLIGHT_MAX : IN_FLIGHT_MAX);
     }
 
     private synchronized void awaitRoom(int bytes) throws IOException {
@@ -297,7 +316,9 @@ final class ReplyChannel {
         synchronized (this) {
             inFlightBytes -= bytes;
             progress = true;
-            notifyAll();
+            if (!bulk || inFlightBytes <= BULK_IN_FLIGHT_MAX / 2) {
+                notifyAll();
+            }
         }
     }
 }

@@ -19,9 +19,14 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 
 /** Turns replies into what Netty writes; used by the requests' virtual threads. */
 final class ReplySender {
+    /** How many large bodies at once may have {@link ReplyChannel#BULK_IN_FLIGHT_MAX} unsent. */
+    private static final int BULK_BODIES_MAX = 16;
+
+    private final Semaphore bulkPermits = new Semaphore(BULK_BODIES_MAX);
     private final FailureReplies failures;
     private final InstantSource clock;
     private final SecondText date = new SecondText(HttpDate::of);
@@ -147,22 +152,22 @@ final class ReplySender {
                 new ReplyBody(
                         channel,
                         fanOut(channel),
+                        bulkPermits,
                         (gzip, length) -> {
                             sent[0] = true;
                             channel.writeHead(head(reply, framing, gzip, length));
                         },
                         request.headers().acceptsGzip());
-        try {
+        try (body) {
             reply.writer().writeTo(body);
+            body.finish();
         } catch (RuntimeException e) {
             if (sent[0]) {
                 throw e;
             }
             // Nothing is on the wire yet, so the client can still be told what is wrong.
             send(request, failures.of(e, request), framing, channel);
-            return;
         }
-        body.finish();
     }
 
     private FanOut fanOut(ReplyChannel channel) {
