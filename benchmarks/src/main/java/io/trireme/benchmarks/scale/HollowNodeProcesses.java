@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -19,14 +18,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/**
- * Processes of {@code trireme hollow-nodes}. Each node has its own certificate and connection. Each
- * process prefers another server, and fails over to the rest.
- */
+/** Processes of {@code trireme hollow-nodes}. Each node has its own certificate and connection. */
 final class HollowNodeProcesses implements AutoCloseable {
-    private static final int NODES_PER_PROCESS_MAX = 500;
+    private static final int NODES_PER_PROCESS_MAX = 2_000;
     private static final int INDEXES = HollowNodeConfig.INDEX_MAX + 1;
     private static final Duration EXIT_LIMIT = Duration.ofSeconds(30);
+
+    /**
+     * Only C2 uses the processor's instructions for TLS, and the AOT cache's profiles would keep
+     * the code in C1.
+     */
+    private static final String JAVA_OPTIONS =
+            "-XX:TieredStopAtLevel=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
+                    + " -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500"
+                    + " -Xms1g -XX:+UseTransparentHugePages";
 
     private final TriremeControlPlane controlPlane;
 
@@ -42,12 +47,12 @@ final class HollowNodeProcesses implements AutoCloseable {
     }
 
     /**
-     * Splits the nodes from {@code from} to {@code to}, exclusive, so that each server gets about
-     * as many. Returns the first node of each process, and then {@code to}. Pod address ranges
-     * repeat after 4,096 nodes, and a process cannot span that point.
+     * Splits the nodes from {@code from} to {@code to}, exclusive, evenly into processes. Returns
+     * the first node of each process, and then {@code to}. Pod address ranges repeat after 4,096
+     * nodes, and a process cannot span that point.
      */
-    static List<Integer> planBounds(int from, int to, int servers) {
-        int count = servers * Math.ceilDiv(to - from, servers * NODES_PER_PROCESS_MAX);
+    static List<Integer> planBounds(int from, int to) {
+        int count = Math.ceilDiv(to - from, NODES_PER_PROCESS_MAX);
         var bounds = new TreeSet<Integer>();
         for (long i = 0; i <= count; i++) {
             bounds.add(from + (int) (i * (to - from) / count));
@@ -62,19 +67,18 @@ final class HollowNodeProcesses implements AutoCloseable {
         for (int node = from; node < to; node++) {
             pki.issueNode(name(node));
         }
-        List<Integer> bounds = planBounds(from, to, controlPlane.apiServers().size());
+        List<Integer> bounds = planBounds(from, to);
         for (int i = 1; i < bounds.size(); i++) {
             startProcess(bounds.get(i - 1), bounds.get(i));
         }
     }
 
     private void startProcess(int from, int to) throws IOException {
-        var servers = new ArrayList<>(controlPlane.apiServers());
-        Collections.rotate(servers, processes.size());
+
         var command =
                 new ArrayList<>(
                         List.of(TriremeScript.require().script().toString(), "hollow-nodes"));
-        servers.forEach(server -> command.add("--server=" + server));
+        controlPlane.apiServers().forEach(server -> command.add("--server=" + server));
         command.add("--pki-dir=" + controlPlane.pki());
         command.add("--first-index=" + from % INDEXES);
         IntStream.range(from, to).mapToObj(HollowNodeProcesses::name).forEach(command::add);
@@ -84,7 +88,9 @@ final class HollowNodeProcesses implements AutoCloseable {
                         "TRIREME_NO_BUILD",
                         "1",
                         "TRIREME_HEAP_MAX",
-                        "1g",
+                        "3g",
+                        "TRIREME_JAVA_OPTIONS",
+                        JAVA_OPTIONS,
                         "TRIREME_LOG_FILE",
                         log.toString());
         processes.put(from, RunningCommand.start(command, environment, ""));

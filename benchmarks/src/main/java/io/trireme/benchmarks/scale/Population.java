@@ -28,8 +28,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Population {
     private static final int CALLERS = 16;
     private static final int REPLICAS = 100;
+
+    /** More would starve the hollow nodes, which share the cores with the servers. */
+    private static final int ROLLOUTS_MAX = 4;
+
     private static final int PAGE = 500;
-    private static final Duration POLL = Duration.ofSeconds(2);
+    private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration STALL_LIMIT = Duration.ofMinutes(2);
 
     private final ApiClients clients;
@@ -81,14 +85,18 @@ final class Population {
                                 .endMetadata()
                                 .build());
         Parallel.run(
-                CALLERS,
+                ROLLOUTS_MAX,
                 Math.ceilDiv(pods, REPLICAS),
                 (caller, number) -> {
                     int replicas = Math.min(REPLICAS, pods - number * REPLICAS);
-                    clients.resource(caller, Deployment.class)
-                            .create(deployment(namespace, "app-" + number, replicas));
+                    String name = "app-" + number;
+                    var deployments = clients.resource(caller, Deployment.class);
+                    deployments.create(deployment(namespace, name, replicas));
+                    awaitCount(
+                            "pods of " + name,
+                            replicas,
+                            () -> readyPods(deployments.require(namespace, name)));
                 });
-        awaitCount("pods", pods, () -> readyPods(namespace));
     }
 
     private static Deployment deployment(String namespace, String name, int replicas) {
@@ -104,16 +112,9 @@ final class Population {
         return ObjectCodec.read(json.getBytes(UTF_8), Deployment.class);
     }
 
-    private int readyPods(String namespace) throws InterruptedException {
-        return clients
-                .resource(0, Deployment.class)
-                .list(namespace, ListOptions.ALL)
-                .items()
-                .stream()
-                .map(Deployment::getStatus)
-                .filter(status -> status != null && status.getReadyReplicas() != null)
-                .mapToInt(DeploymentStatus::getReadyReplicas)
-                .sum();
+    private static int readyPods(Deployment deployment) {
+        DeploymentStatus status = deployment.getStatus();
+        return status == null || status.getReadyReplicas() == null ? 0 : status.getReadyReplicas();
     }
 
     private void awaitCount(String what, int wanted, Count count) throws InterruptedException {

@@ -8,7 +8,6 @@ import io.trireme.benchmarks.api.ServerVm;
 import io.trireme.benchmarks.controlplane.TriremeControlPlane;
 import io.trireme.benchmarks.etcd.StoreClient;
 import io.trireme.benchmarks.load.Arguments;
-import io.trireme.benchmarks.load.Markdown;
 import io.trireme.chaos.cluster.ClusterState;
 
 import java.io.IOException;
@@ -32,7 +31,6 @@ public final class ScaleLimit {
     private final Population population;
     private final Timing timing;
     private final List<StepResult> results = new ArrayList<>();
-    private double emptyCores;
 
     /**
      * @param settle the pause before the idle CPU time is measured
@@ -83,12 +81,7 @@ public final class ScaleLimit {
     /** Returns the largest step that held. */
     private Step run(List<Step> steps)
             throws IOException, InterruptedException, ExecutionException {
-        emptyCores = idleCores();
-        print(
-                "the servers of an empty cluster use "
-                        + Markdown.number(emptyCores)
-                        + " cores\n"
-                        + StepResult.HEADER);
+        System.out.println(StepResult.HEADER);
         Step held = Step.EMPTY;
         Optional<Step> broken = Optional.empty();
         Optional<String> cost = Optional.empty();
@@ -106,7 +99,7 @@ public final class ScaleLimit {
             cost = stepCost;
         }
         System.out.println("\n" + StepResult.HEADER);
-        results.forEach(result -> System.out.println(result.row(emptyCores)));
+        results.forEach(result -> System.out.println(result.row()));
         if (cost.isEmpty()) {
             System.out.println("\nNo step held; try a smaller first=.");
             return held;
@@ -128,11 +121,11 @@ public final class ScaleLimit {
         try {
             StepResult result = measure(before, step);
             results.add(result);
-            System.out.println(result.row(emptyCores));
+            System.out.println(result.row());
             if (!result.holds()) {
                 return Optional.empty();
             }
-            String cost = result.costTable(emptyCores, storeBytes(step));
+            String cost = result.costTable(storeBytes(step));
             System.out.println(cost.indent(8).stripTrailing());
             return Optional.of(cost);
         } catch (IOException | ExecutionException | RuntimeException | AssertionError e) {

@@ -64,10 +64,7 @@ record StepResult(
                 && nodesNotReady == 0;
     }
 
-    /**
-     * @param emptyCores the CPU use of the servers without nodes
-     */
-    String row(double emptyCores) {
+    String row() {
         return Markdown.row(
                 Integer.toString(step.nodes()),
                 Integer.toString(step.pods()),
@@ -79,12 +76,12 @@ record StepResult(
                 each(residentMiB),
                 each(heaps.withPods()),
                 Markdown.number(idleCores),
-                Markdown.number(idleMillisPerNode(emptyCores)),
+                Markdown.number(idleMillisPerNode()),
                 holds() ? "yes" : "**no**");
     }
 
     /** The cost of one more node and one more pod, from what this step added. */
-    String costTable(double emptyCores, StoreBytes store) {
+    String costTable(StoreBytes store) {
         Step added = growth.added();
         double podCpuSeconds = growth.cpuSeconds() - idleCores * growth.seconds();
         return String.join(
@@ -96,7 +93,7 @@ record StepResult(
                         "store, without history"),
                 Markdown.row(
                         "node",
-                        Markdown.number(idleMillisPerNode(emptyCores)) + " ms a second",
+                        Markdown.number(idleMillisPerNode()) + " ms a second",
                         kibibytesEach(heaps.before(), heaps.withNodes(), added.nodes()),
                         Markdown.number(store.node()) + " bytes"),
                 Markdown.row(
@@ -107,8 +104,8 @@ record StepResult(
                         Markdown.number(store.pod()) + " bytes"));
     }
 
-    private double idleMillisPerNode(double emptyCores) {
-        return 1e3 * (idleCores - emptyCores) / step.nodes();
+    private double idleMillisPerNode() {
+        return 1e3 * idleCores / step.nodes();
     }
 
     /** From the median of the servers' growth. */

@@ -33,21 +33,21 @@ class StepResultTest {
     }
 
     @Test
-    void rowLeavesTheEmptyClusterOutOfANodesCpuTime() {
+    void rowDividesTheIdleCpuTimeAmongTheNodes() {
         assertEquals(
-                "| 256 | 2048 | 102 | 40.0 | 8.00 | 0 | 0 | 500 / 600 / 700 | 112 / 112 / 179 | 0.40 | 1.00 | yes |",
-                result(new StepResult.Latencies(40, 8, 0), 0).row(0.144));
+                "| 256 | 2048 | 102 | 40.0 | 8.00 | 0 | 0 | 500 / 600 / 700 | 112 / 112 / 179 | 0.40 | 1.56 | yes |",
+                result(new StepResult.Latencies(40, 8, 0), 0).row());
     }
 
     @Test
     void costComesFromWhatTheStepAdded() {
         String table =
                 result(new StepResult.Latencies(40, 8, 0), 0)
-                        .costTable(0.144, new StepResult.StoreBytes(3_000, 2_500));
+                        .costTable(new StepResult.StoreBytes(3_000, 2_500));
 
         assertEquals(
                 List.of(
-                        "| node | 1.00 ms a second | 40.0 KiB | 3,000 bytes |",
+                        "| node | 1.56 ms a second | 40.0 KiB | 3,000 bytes |",
                         "| pod | 10.0 ms until it is ready | 8.00 KiB | 2,500 bytes |"),
                 table.lines().skip(2).toList());
     }

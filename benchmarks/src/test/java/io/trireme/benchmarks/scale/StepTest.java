@@ -31,20 +31,18 @@ class StepTest {
     }
 
     @Test
-    void eachServerGetsAsManyProcesses() {
-        assertEquals(List.of(0, 41, 83, 125), HollowNodeProcesses.planBounds(0, 125, 3));
-        assertEquals(7, HollowNodeProcesses.planBounds(2_000, 4_000, 3).size());
+    void aLargeStepIsSplitEvenly() {
+        assertEquals(List.of(0, 125), HollowNodeProcesses.planBounds(0, 125));
+        assertEquals(List.of(0, 1_250, 2_500), HollowNodeProcesses.planBounds(0, 2_500));
     }
 
     @Test
     void noProcessIsEmpty() {
-        assertEquals(List.of(1, 2), HollowNodeProcesses.planBounds(1, 2, 3));
+        assertEquals(List.of(1, 2), HollowNodeProcesses.planBounds(1, 2));
     }
 
     @Test
     void noProcessSpansTheLastAddressRange() {
-        assertEquals(
-                List.of(4_000, 4_096, 4_333, 4_666, 5_000),
-                HollowNodeProcesses.planBounds(4_000, 5_000, 3));
+        assertEquals(List.of(4_000, 4_096, 5_000), HollowNodeProcesses.planBounds(4_000, 5_000));
     }
 }
