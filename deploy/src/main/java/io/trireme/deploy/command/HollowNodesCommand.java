@@ -2,11 +2,7 @@ package io.trireme.deploy.command;
 
 import com.codahale.metrics.MetricRegistry;
 
-import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
-import io.trireme.client.ApiUnreachableException;
-import io.trireme.client.http.HttpTransport;
-import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.pki.CertificateCheck;
 import io.trireme.node.hollow.HollowNode;
@@ -26,12 +22,12 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+
+import javax.net.ssl.SSLContext;
 
 /** Runs hollow nodes in the foreground, all in one process. */
 @Command(
@@ -40,11 +36,6 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true)
 public final class HollowNodesCommand implements Callable<Integer> {
     private static final Logger log = LoggerFactory.getLogger(HollowNodesCommand.class);
-
-    private static final Duration READY_POLL = Duration.ofMillis(250);
-
-    /** The kubelet's timeout for a heartbeat. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     @Option(
             names = "--server",
@@ -79,11 +70,10 @@ public final class HollowNodesCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         var metrics = new MetricRegistry();
         Deque<AutoCloseable> opened = new ArrayDeque<>();
-        log.atInfo().addKeyValue("servers", servers).log("waiting until a server is ready");
+        var spread = ServerSpread.awaitReady(servers, tls(names.getFirst()));
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i);
-            var transport = transport(name, i);
-            awaitServer(transport);
+            var transport = spread.connect(i, tls(name));
             opened.push(transport);
             opened.push(
                     HollowNode.open(
@@ -107,34 +97,11 @@ public final class HollowNodesCommand implements Callable<Integer> {
         return 0;
     }
 
-    private HttpTransport transport(String name, int number) throws IOException {
+    private SSLContext tls(String name) throws IOException {
         Path ca = pki.resolve("ca.crt");
         Path certificate = pki.resolve("node-" + name + ".crt");
         Path key = pki.resolve("node-" + name + ".key");
         CertificateCheck.require(ca, certificate, key, InstantSource.system().instant());
-        var order = new ArrayList<>(servers);
-        Collections.rotate(order, -number);
-        return new HttpTransport(
-                HttpTransportConfig.of(order, TlsContexts.mutual(ca, certificate, key)), PATIENCE);
-    }
-
-    /**
-     * Nodes and servers of a local cluster start together. This call also opens the node's
-     * connection: concurrent first calls would each open one.
-     */
-    private static void awaitServer(HttpTransport transport) throws InterruptedException {
-
-        while (!isReady(transport)) {
-            Thread.sleep(READY_POLL);
-        }
-    }
-
-    private static boolean isReady(HttpTransport transport) throws InterruptedException {
-        try {
-            return transport.call(ApiCall.get("/readyz")).status() == 200;
-        } catch (ApiUnreachableException e) {
-            log.atDebug().setCause(e).log("no server is responding yet");
-            return false;
-        }
+        return TlsContexts.mutual(ca, certificate, key);
     }
 }
