@@ -42,7 +42,10 @@ public final class SharedStock<T extends HasMetadata> {
         return writes.settled(ALL);
     }
 
-    /** Runs a write and remembers it until the cache shows it. */
+    /**
+     * Runs a write and remembers it until the cache shows it. Writes may be concurrent, but must
+     * end before the next {@link #isKnown}.
+     */
     public T write(Write<T> write) throws InterruptedException {
         try {
             T written = write.run();

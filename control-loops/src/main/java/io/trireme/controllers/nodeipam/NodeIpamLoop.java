@@ -16,6 +16,9 @@ import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.loop.SharedStock;
 import io.trireme.controllers.workload.SlowStart;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +34,14 @@ import java.util.stream.Stream;
 public final class NodeIpamLoop {
     public static final String NAME = "node-ipam-controller";
 
+    private static final Logger log = LoggerFactory.getLogger(NodeIpamLoop.class);
     private static final String COMPONENT = "cidrAllocator";
 
     /** How long a node that got nothing waits, unless another one goes. */
     private static final Duration EXHAUSTED_WAIT = Duration.ofMinutes(5);
 
     /** Each plan reads all nodes and waits for the cache, so waiting nodes share one. */
-    private static final int BATCH_MAX = 255;
+    private static final int BATCH_MAX = 128;
 
     private static final SlowStart WRITES = new SlowStart(16);
 
@@ -100,22 +104,21 @@ public final class NodeIpamLoop {
             tell(key, "CIDRNotAvailable");
             return Optional.of(EXHAUSTED_WAIT);
         }
-        // This node is written first, and the others have their own keys if the batch stops early.
-        var failures =
-                WRITES.run(
-                                IntStream.range(0, ranges.size())
-                                        .mapToObj(i -> assignment(batch.get(i), ranges.get(i)))
-                                        .toList())
-                        .failures();
-        if (!failures.isEmpty()) {
-            throw failures.getFirst();
-        }
+        assign(key, ranges.getFirst());
+        List<Callable<Node>> others =
+                IntStream.range(1, ranges.size())
+                        .<Callable<Node>>mapToObj(i -> () -> assign(batch.get(i), ranges.get(i)))
+                        .toList();
+        // Each of them is in the queue, which retries and reports it.
+        WRITES.runAll(others)
+                .failures()
+                .forEach(e -> log.atDebug().setCause(e).log("cannot assign a pod CIDR in a batch"));
         return Optional.empty();
     }
 
-    private Callable<Node> assignment(ObjectKey node, List<String> ranges) {
+    private Node assign(ObjectKey node, List<String> ranges) throws InterruptedException {
         Map<String, Object> spec = Map.of("podCIDR", ranges.getFirst(), "podCIDRs", ranges);
-        return () -> stock.write(() -> nodes.patch(node, PatchType.MERGE, Map.of("spec", spec)));
+        return stock.write(() -> nodes.patch(node, PatchType.MERGE, Map.of("spec", spec)));
     }
 
     private boolean isWaiting(ObjectKey key) {
