@@ -47,7 +47,10 @@ public final class ClientCertificates {
 
     private static final String UID = "KUBERNETESUID";
 
-    /** Nodes call in turn, so a cache with fewer entries than connections would never hit. */
+    /**
+     * The default limit of connections. Nodes call in turn, so a cache too small for them never
+     * hits.
+     */
     private static final int CACHE_MAX = 8192;
 
     /** The search for a chain grows fast with the number of certificates to choose from. */

@@ -26,6 +26,8 @@ public final class PodPriority implements Admission {
 
     private final ObjectReader cached;
     private final LiveReader live;
+
+    /** Never closed: it lives as long as the cache. */
     private final Derived<Optional<ObjectNode>> defaultClass;
 
     public PodPriority(ObjectReader cached, LiveReader live) {
