@@ -27,6 +27,7 @@ public final class BesideKubernetes implements AutoCloseable {
                     Map.entry("runs", "3"),
                     Map.entry("starts", "3"),
                     Map.entry("warmup", "2"),
+                    Map.entry("jit-warmup", "3"),
                     Map.entry("client-warmup", "2"),
                     Map.entry("minutes", "120"),
                     Map.entry("seconds", "10"),
@@ -65,6 +66,7 @@ public final class BesideKubernetes implements AutoCloseable {
             comparison.run(
                     given.countOrNone("client-warmup"),
                     given.count("starts"),
+                    given.countOrNone("jit-warmup"),
                     given.countOrNone("warmup"),
                     given.count("runs"));
             passed = comparison.passed();
@@ -72,7 +74,12 @@ public final class BesideKubernetes implements AutoCloseable {
         System.exit(passed ? 0 : 1);
     }
 
-    private void run(int clientWarmUpSeconds, int coldRounds, int warmUpRounds, int warmRounds)
+    private void run(
+            int clientWarmUpSeconds,
+            int coldRounds,
+            int jitRounds,
+            int warmUpRounds,
+            int warmRounds)
             throws IOException, InterruptedException {
         System.out.println("Machine: " + Machine.describe());
         if (sides.contains(Side.KUBERNETES)) {
@@ -95,6 +102,9 @@ public final class BesideKubernetes implements AutoCloseable {
                     running.get(side).catchUpWith(running.get(side.other()));
                 }
             }
+            if (sides.contains(Side.TRIREME)) {
+                warmUpJit(jitRounds);
+            }
             for (int round = 1; round <= warmUpRounds; round++) {
                 round(sides, "warm-up " + round, new Results());
             }
@@ -114,6 +124,17 @@ public final class BesideKubernetes implements AutoCloseable {
             measure(row, side, "client warm-up", new Results());
         }
         running.remove(side).close();
+    }
+
+    /** Only Trireme needs this, so it leaves out the rows that add objects. */
+    private void warmUpJit(int rounds) throws InterruptedException {
+        for (int round = 1; round <= rounds; round++) {
+            for (Row row : Row.inMeasuringOrder(rows)) {
+                if (!row.addsObjects() && hasTime()) {
+                    measure(row, Side.TRIREME, "JIT warm-up " + round, new Results());
+                }
+            }
+        }
     }
 
     private void startAndMeasure(Side side, String label) throws IOException, InterruptedException {

@@ -48,6 +48,10 @@ enum Row {
         return rows.stream().sorted().sorted(Comparator.comparing(late::contains)).toList();
     }
 
+    boolean addsObjects() {
+        return this == CONFIGMAP || this == POD || this == SCHEDULE;
+    }
+
     String title(Sizes sizes) {
         return switch (this) {
             case CONFIGMAP -> "create a 1 KiB ConfigMap, 64 clients";

@@ -19,7 +19,7 @@ public final class Parallel {
     /**
      * Runs the calls and waits for them.
      *
-     * @throws ExecutionException if one failed
+     * @throws ExecutionException if one failed; no further call begins then
      */
     public static void run(int callers, int count, Call call)
             throws InterruptedException, ExecutionException {
@@ -32,7 +32,12 @@ public final class Parallel {
                         for (int number = next.getAndIncrement();
                                 number < count;
                                 number = next.getAndIncrement()) {
-                            call.run(caller, number);
+                            try {
+                                call.run(caller, number);
+                            } catch (RuntimeException e) {
+                                next.set(count);
+                                throw e;
+                            }
                         }
                         return null;
                     });

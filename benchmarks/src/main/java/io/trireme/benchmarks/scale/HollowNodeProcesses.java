@@ -74,7 +74,6 @@ final class HollowNodeProcesses implements AutoCloseable {
     }
 
     private void startProcess(int from, int to) throws IOException {
-
         var command =
                 new ArrayList<>(
                         List.of(TriremeScript.require().script().toString(), "hollow-nodes"));
