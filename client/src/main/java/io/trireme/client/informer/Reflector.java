@@ -22,9 +22,6 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Mirrors a collection into a {@link DeltaQueue}: gets the full state once, then follows the watch,
@@ -36,6 +33,7 @@ final class Reflector<T extends HasMetadata> {
     private static final Logger log = LoggerFactory.getLogger(Reflector.class);
     private static final String INITIAL_EVENTS_END = "k8s.io/initial-events-end";
     private static final int PAGE_SIZE = 500;
+    private static final int OBJECTS_PER_YIELD = 128;
     private static final Duration WATCH_LIMIT_MIN = Duration.ofMinutes(5);
     private static final Duration INITIAL_EVENTS_LIMIT = Duration.ofSeconds(30);
 
@@ -140,20 +138,25 @@ final class Reflector<T extends HasMetadata> {
      * @param turn ends with the full state
      */
     private void streamFullState(FirstReads.Turn turn) throws InterruptedException {
-        var done = new CountDownLatch(1);
-        var guardClosed = new AtomicBoolean();
+        var guard = new InitialEventsGuard(INITIAL_EVENTS_LIMIT);
         try (var watch = watch("", true)) {
-            var guard = closeUnlessDone(watch, done, guardClosed);
+            var guarding =
+                    Thread.ofVirtual()
+                            .name("initial-events-" + name)
+                            .start(() -> guard.run(watch::close));
             var objects = new LinkedHashMap<ObjectKey, T>();
             for (var event = watch.next(); event.isPresent(); event = watch.next()) {
                 T object = event.get().object();
                 switch (event.get().kind()) {
-                    case ADDED, MODIFIED -> keep(objects, object);
+                    case ADDED, MODIFIED -> {
+                        keep(objects, object);
+                        guard.received(objects.size());
+                    }
                     case DELETED -> objects.remove(ObjectKey.of(object));
                     case BOOKMARK -> {
                         if (endsInitialEvents(object)) {
-                            done.countDown();
-                            guard.join();
+                            guard.finish();
+                            guarding.join();
                             replace(objects, object.getMetadata().getResourceVersion());
                             turn.close();
                             followOpen(watch);
@@ -163,13 +166,13 @@ final class Reflector<T extends HasMetadata> {
                 }
             }
         } finally {
-            done.countDown();
+            guard.finish();
             open = null;
         }
         if (closed) {
             return;
         }
-        if (guardClosed.get()) {
+        if (guard.gaveUp()) {
             log.atInfo()
                     .addKeyValue("resource", name)
                     .log("server did not finish the initial watch events; falling back to a list");
@@ -178,25 +181,6 @@ final class Reflector<T extends HasMetadata> {
             // A server that stops ends its watches; the next one may end its initial events.
             backoff.rest();
         }
-    }
-
-    /** A server that does not know initial events never marks their end. */
-    private Thread closeUnlessDone(
-            ObjectWatch<T> watch, CountDownLatch done, AtomicBoolean guardClosed) {
-        return Thread.ofVirtual()
-                .name("initial-events-" + name)
-                .start(
-                        () -> {
-                            try {
-                                long limit = INITIAL_EVENTS_LIMIT.toMillis();
-                                if (!done.await(limit, TimeUnit.MILLISECONDS)) {
-                                    guardClosed.set(true);
-                                    watch.close();
-                                }
-                            } catch (InterruptedException _) {
-                                watch.close();
-                            }
-                        });
     }
 
     private static boolean endsInitialEvents(HasMetadata bookmark) {
@@ -265,9 +249,14 @@ final class Reflector<T extends HasMetadata> {
         resourceVersion = object.getMetadata().getResourceVersion();
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted.
     private void keep(Map<ObjectKey, T> objects, T object) {
         intake.take(object);
         objects.put(ObjectKey.of(object), object);
+        // A fast server never blocks this virtual thread, which would hold its carrier throughout.
+        if (objects.size() % OBJECTS_PER_YIELD == 0) {
+            Thread.yield();
+        }
     }
 
     private void replace(Map<ObjectKey, T> objects, String newResourceVersion) {
