@@ -61,6 +61,11 @@ tuning() {
       -XX:+UseG1GC -XX:+UseTransparentHugePages
       # An array of half a region bypasses the young generation and starts a marking cycle. API objects are smaller.
       -XX:G1HeapRegionSize=4m
+      # In a heap that grows on demand, the adaptive threshold keeps G1 marking without a break. What survives
+      # two collections is in a cache, so copying it more often gains nothing.
+      -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:MaxTenuringThreshold=2
+      # Collect more often before growing the heap, and return what is free.
+      -XX:GCTimeRatio=4 -XX:MaxHeapFreeRatio=50 -XX:TrimNativeHeapInterval=30000
       -XX:MaxMetaspaceSize=192m -XX:ReservedCodeCacheSize=96m -Xss512k
       -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500
       # Only code that C2 has compiled uses the processor's AES instructions, and Raft's TLS needs them at once.
@@ -79,6 +84,8 @@ tuning() {
       -Dio.netty.allocator.numHeapArenas=0 -Dio.netty.allocator.maxOrder=5
       -Dio.grpc.netty.useCustomAllocator=false -Dio.netty.jfr.enabled=false) ;;
     hollow-nodes | chaos) common+=(-Xms16m "-Xmx${TRIREME_HEAP_MAX:-512m}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
+    # These generate RSA keys, which takes seconds without C2.
+    up | init | pki) common+=(-Xms8m -Xmx128m -XX:+UseSerialGC -XX:MaxInlineLevel=2) ;;
     *) common+=(-Xms8m -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
   esac
   # Whatever is wanted besides; the last of two that contradict each other counts.
