@@ -75,6 +75,10 @@ public final class CacheEvent {
             return known;
         }
         byte[] made = encoder.get();
+        if (made.length == 0) {
+            // Most events mean nothing to a selective watch, and there is nothing to share.
+            return made;
+        }
         known = encodings.putIfAbsent(form, made);
         if (known != null) {
             return known;

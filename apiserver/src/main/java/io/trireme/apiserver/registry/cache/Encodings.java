@@ -17,7 +17,7 @@ public final class Encodings {
     /** Watchers take events soon. The last one made stays however large it is. */
     static final int EVENT_BYTES_MAX = 8 << 20;
 
-    /** What it costs to find an object's encoding, about. */
+    /** The approximate cost of an entry, without its bytes. */
     private static final int ENTRY_BYTES = 128;
 
     private final long bytesMax;
@@ -46,8 +46,12 @@ public final class Encodings {
         }
     }
 
-    /** An event holds a new one. */
-    synchronized void add(CacheEvent event, Object form, int sizeBytes) {
+    /**
+     * Counts a new encoding of an event. The entry keeps the event on the heap, also after the
+     * watch cache has dropped it, so an encoding never counts for less than the event's object.
+     */
+    synchronized void add(CacheEvent event, Object form, int encodedBytes) {
+        int sizeBytes = Math.max(encodedBytes, event.sizeBytes()) + ENTRY_BYTES;
         events.add(new OfEvent(event, form, sizeBytes));
         eventBytes += sizeBytes;
         while (eventBytes > EVENT_BYTES_MAX && events.size() > 1) {

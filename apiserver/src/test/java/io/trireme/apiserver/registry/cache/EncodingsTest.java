@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import io.trireme.store.Revision;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
 import java.util.Optional;
@@ -48,14 +50,32 @@ final class EncodingsTest {
     @Test
     void objectsMakeRoomForEvents() {
         byte[] object = encoded("row", "a/x", 1);
-        var event = event();
+        var event = event(0);
         byte[] line = event.encoded("line", () -> new byte[9_000]);
         assertNotSame(object, encoded("row", "a/x", 1));
         assertSame(line, event.encoded("line", () -> new byte[0]));
     }
 
-    private CacheEvent event() {
-        var json = new StoredJson(new byte[0], 0, 0);
+    @Test
+    void anEmptyEncodingIsNotKept() {
+        var event = event(0);
+        byte[] nothing = event.encoded("line", () -> new byte[0]);
+        assertNotSame(nothing, event.encoded("line", () -> new byte[0]));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 100000", "100000, 100"})
+    void tinyEncodingsDoNotKeepManyEventsOnTheHeap(int objectBytes, int laterEvents) {
+        var first = event(objectBytes);
+        byte[] line = first.encoded("line", () -> new byte[1]);
+        for (int i = 0; i < laterEvents; i++) {
+            event(objectBytes).encoded("line", () -> new byte[1]);
+        }
+        assertNotSame(line, first.encoded("line", () -> new byte[1]));
+    }
+
+    private CacheEvent event(int objectBytes) {
+        var json = new StoredJson(new byte[objectBytes], 0, 0);
         var object =
                 new CachedObject("a/y", json, new Revision(1), "a", "y", Map.of(), Map.of(), 0);
         return new CacheEvent(
