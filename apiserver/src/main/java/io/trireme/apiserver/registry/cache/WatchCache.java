@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The present objects of one resource and its recent events. Changed by the feed's thread only;
@@ -22,8 +21,11 @@ public final class WatchCache {
     private final GroupResource resource;
     private final ObjectIndexer indexer;
 
-    /** Event loops take it too, so it covers only short work in memory. */
-    private final ReentrantLock lock = new ReentrantLock();
+    /**
+     * Event loops take it too, so it covers only short work in memory. It is a monitor because a
+     * ReentrantLock would queue them behind virtual threads that are waiting for a carrier.
+     */
+    private final Object lock = new Object();
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -110,15 +112,12 @@ public final class WatchCache {
     public Optional<Snapshot> at(Revision revision) {
         Snapshot past;
         List<CacheEvent> later;
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (events.horizon().isAfter(revision)) {
                 return Optional.empty();
             }
             past = present;
             later = events.from(events.firstAfter(revision), EventRing.EVENTS_MAX);
-        } finally {
-            lock.unlock();
         }
         for (var event : later.reversed()) {
             past =
@@ -131,22 +130,16 @@ public final class WatchCache {
 
     /** The oldest revision from which a watch can still start. */
     public Revision horizon() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return events.horizon();
-        } finally {
-            lock.unlock();
         }
     }
 
     /** The present state, and a cursor over what follows it; as one step. */
     public Opened openAtPresent(Scope scope) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return new Opened(
                     present, new WatchCursor(this, scope, events.end(), present.revision()));
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -156,14 +149,11 @@ public final class WatchCache {
      * @return empty if changes after that revision are no longer known here
      */
     public Optional<WatchCursor> openAfter(Revision revision, Scope scope) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return events.horizon().isAfter(revision)
                     ? Optional.empty()
                     : Optional.of(
                             new WatchCursor(this, scope, events.firstAfter(revision), revision));
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -176,14 +166,11 @@ public final class WatchCache {
      * @return empty if some are lost, or the cache is closed and nothing is left
      */
     Optional<List<CacheEvent>> peek(Waiters.Position position, int max) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             long first = position.isWaiting() ? events.end() : position.next();
             return !events.reaches(first) || (closed && first == events.end())
                     ? Optional.empty()
                     : Optional.of(events.from(first, max));
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -194,42 +181,36 @@ public final class WatchCache {
      *     call replaces it.
      */
     void advance(Waiters.Position position, int count, Runnable onMore) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             position.advance(count);
             if (position.isWaiting() || (position.next() == events.end() && !closed)) {
                 waiters.add(position, onMore);
                 return;
             }
-        } finally {
-            lock.unlock();
         }
         onMore.run();
     }
 
     void leave(Waiters.Position position) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             waiters.remove(position);
-        } finally {
-            lock.unlock();
         }
     }
 
-    /** Ends a change. Watchers are woken after the unlock, since each takes the lock next. */
-    private void unlockAndWake() {
-        var woken = waiters.takeWoken();
-        lock.unlock();
+    /** Runs a change under the lock. Watchers are woken afterwards, since each takes it next. */
+    private void change(Runnable change) {
+        List<Runnable> woken;
+        synchronized (lock) {
+            change.run();
+            woken = waiters.takeWoken();
+        }
         woken.forEach(Runnable::run);
     }
 
     /** How many watchers wait for events just now. */
     int waiting() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return waiters.count();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -242,16 +223,14 @@ public final class WatchCache {
                             ? Optional.of(index(change.path(), put.entry()))
                             : Optional.empty());
         }
-        lock.lock();
-        try {
-            var next = present;
-            for (int i = 0; i < changes.size(); i++) {
-                next = apply(next, changes.get(i), indexed.get(i));
-            }
-            present = next;
-        } finally {
-            unlockAndWake();
-        }
+        change(
+                () -> {
+                    var next = present;
+                    for (int i = 0; i < changes.size(); i++) {
+                        next = apply(next, changes.get(i), indexed.get(i));
+                    }
+                    present = next;
+                });
         groupListeners.forEach(listener -> changedGroups.forEach(listener::changed));
         changedGroups.clear();
         listeners.forEach(Runnable::run);
@@ -269,13 +248,10 @@ public final class WatchCache {
 
     /** Drops the oldest eighth of the events, and returns how many bytes that freed. */
     long dropOldestEvents() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             long before = events.sizeBytes();
             events.shrinkTo(before / 8 * 7);
             return before - events.sizeBytes();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -338,27 +314,23 @@ public final class WatchCache {
 
     /** Starts anew from a state of the store; watchers of before are overtaken. */
     void replace(Snapshot next, Revision revision) {
-        lock.lock();
-        try {
-            present = next.at(revision);
-            long lost = events.end();
-            events.clear(revision);
-            waiters.wakeAll(lost);
-        } finally {
-            unlockAndWake();
-        }
+        change(
+                () -> {
+                    present = next.at(revision);
+                    long lost = events.end();
+                    events.clear(revision);
+                    waiters.wakeAll(lost);
+                });
         groupListeners.forEach(GroupListener::reloaded);
         listeners.forEach(Runnable::run);
     }
 
     /** The resource is gone, or is kept in another cache now: watchers end after what is here. */
     public void close() {
-        lock.lock();
-        try {
-            closed = true;
-            waiters.wakeAll(events.end());
-        } finally {
-            unlockAndWake();
-        }
+        change(
+                () -> {
+                    closed = true;
+                    waiters.wakeAll(events.end());
+                });
     }
 }
