@@ -220,6 +220,38 @@ class ServiceControllersTest {
         }
     }
 
+    @Test
+    void aRejectedNodeDoesNotHoldUpThePodCidrsOfTheOthers() {
+        var attempts = new AtomicInteger();
+        cluster.server.intercept(
+                call -> {
+                    if (call.method().equals("PATCH")
+                            && call.pathAndQuery().contains("/nodes/a-rejected")
+                            && new String(call.body(), UTF_8).contains("podCIDR")) {
+                        attempts.incrementAndGet();
+                        throw new ApiClientException(
+                                new ApiStatus(403, "Forbidden", "denied", Optional.empty()));
+                    }
+                });
+        var cidrs = ClusterCidrs.parse(List.of("10.244.0.0/16"), 24, 64, List.of());
+        var config =
+                ControllerManagerConfig.of("a", "PEM")
+                        .withNetwork(new NetworkConfig(Optional.empty(), Optional.of(cidrs)));
+        cluster.server.add(node("a-rejected"));
+        IntStream.range(0, 100).forEach(i -> cluster.server.add(node("n" + i)));
+        try (var _ = cluster.openManager(config)) {
+            eventually(
+                    () -> {
+                        var ranges =
+                                cluster.server.stored(Node.class).stream()
+                                        .flatMap(node -> node.getSpec().getPodCIDRs().stream());
+                        assertEquals(100, ranges.distinct().count());
+                    });
+            // A batch that stopped at the rejected node would try it once for each other node.
+            assertTrue(attempts.get() > 0 && attempts.get() < 30, attempts + " attempts");
+        }
+    }
+
     private void addBalanced(int from, int count) {
         IntStream.range(from, from + count)
                 .forEach(i -> cluster.server.add(service("lb" + i, "LoadBalancer", "web")));
