@@ -1,6 +1,8 @@
 package io.trireme.benchmarks;
 
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.trireme.benchmarks.load.Arguments;
+import io.trireme.benchmarks.load.BadArgumentException;
 import io.trireme.chaos.cluster.Manifests;
 import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.client.ApiClient;
@@ -31,6 +33,8 @@ public final class WholeSystem {
     private static final int NODES = 3;
     private static final int PODS_PER_NODE = 500;
     private static final String IMAGE = "example.test/main:1";
+    private static final List<String> PARTS =
+            List.of("up", "memory", "loss", "pods", "deployments", "job", "garbage");
 
     private final PrintStream out;
     private final List<Measurement> measurements = new ArrayList<>();
@@ -44,14 +48,15 @@ public final class WholeSystem {
         var counts = new TreeMap<String, Integer>();
         for (String argument : arguments) {
             var words = argument.split("=", 2);
-            int count = words.length == 2 ? Integer.parseInt(words[1]) : 0;
+            int count = words.length == 2 ? Arguments.parseCount(words[0], words[1], 0) : 0;
+            if (!PARTS.contains(words[0])) {
+                throw new BadArgumentException(
+                        "unknown benchmark " + words[0] + "; benchmarks/README.md lists them");
+            }
             counts.put(words[0], count);
         }
         if (counts.isEmpty()) {
-            for (String one :
-                    List.of("up", "memory", "loss", "pods", "deployments", "job", "garbage")) {
-                counts.put(one, 0);
-            }
+            PARTS.forEach(part -> counts.put(part, 0));
         }
         var system = new WholeSystem(System.out);
         System.out.println("Machine: " + Machine.describe() + "\n");

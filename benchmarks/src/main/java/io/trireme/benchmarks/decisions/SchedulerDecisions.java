@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.load.Arguments;
+import io.trireme.benchmarks.load.BadArgumentException;
 import io.trireme.scheduler.core.Assumption;
 import io.trireme.scheduler.core.Outcome;
 import io.trireme.scheduler.core.SchedulerCore;
@@ -39,7 +40,7 @@ public final class SchedulerDecisions {
                         .mapToObj(DecisionWorkload::node)
                         .toList();
         if (nodes.size() < 10 * DecisionWorkload.REPLICAS) {
-            throw new IllegalArgumentException(
+            throw new BadArgumentException(
                     "nodes must be at least " + 10 * DecisionWorkload.REPLICAS);
         }
         List<Node> tenth = nodes.subList(0, nodes.size() / 10);

@@ -1,6 +1,7 @@
 package io.trireme.benchmarks.kubernetes;
 
 import io.trireme.benchmarks.load.Arguments;
+import io.trireme.benchmarks.load.BadArgumentException;
 
 import java.time.Duration;
 
@@ -17,7 +18,7 @@ record Sizes(Duration length, int creates, int listed, int watchers, int nodes, 
 
     Sizes {
         if (nodes < NODES_MIN) {
-            throw new IllegalArgumentException("nodes must be at least " + NODES_MIN);
+            throw new BadArgumentException("nodes must be at least " + NODES_MIN);
         }
     }
 

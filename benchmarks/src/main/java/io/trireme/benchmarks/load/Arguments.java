@@ -25,7 +25,7 @@ public record Arguments(SortedMap<String, String> values) {
      * Every benchmark knows {@code folder=} too, on the disk to measure; by default the temporary
      * one.
      *
-     * @throws IllegalArgumentException if one is given that has no default
+     * @throws BadArgumentException if one is given that has no default
      */
     public static Arguments parse(String[] given, Map<String, String> defaults) {
         var values = new TreeMap<>(defaults);
@@ -33,32 +33,41 @@ public record Arguments(SortedMap<String, String> values) {
         for (String argument : given) {
             String[] words = argument.split("=", 2);
             if (words.length != 2 || values.replace(words[0], words[1]) == null) {
-                throw new IllegalArgumentException(argument + " is not one of " + values.keySet());
+                throw new BadArgumentException(argument + " is not one of " + values.keySet());
             }
         }
         return new Arguments(values);
     }
 
     /**
-     * @throws IllegalArgumentException if it is no number from 1 to two thousand millions
+     * @throws BadArgumentException if it is no number from 1 to two thousand millions
      */
     public int count(String name) {
-        return countFrom(1, name);
+        return parseCount(name, values.get(name), 1);
     }
 
     /**
      * The same, where 0 leaves something out.
      *
-     * @throws IllegalArgumentException if it is no number from 0 to two thousand millions
+     * @throws BadArgumentException if it is no number from 0 to two thousand millions
      */
     public int countOrNone(String name) {
-        return countFrom(0, name);
+        return parseCount(name, values.get(name), 0);
     }
 
-    private int countFrom(int min, String name) {
-        int count = Integer.parseInt(values.get(name));
+    /**
+     * @throws BadArgumentException if the value is no number, or less than the minimum
+     */
+    public static int parseCount(String name, String value, int min) {
+        int count;
+        try {
+            count = Integer.parseInt(value);
+        } catch (NumberFormatException _) {
+            throw new BadArgumentException(
+                    name + "=" + value + " is not a whole number up to " + Integer.MAX_VALUE);
+        }
         if (count < min) {
-            throw new IllegalArgumentException(name + " must be at least " + min);
+            throw new BadArgumentException(name + " must be at least " + min);
         }
         return count;
     }
@@ -66,7 +75,7 @@ public record Arguments(SortedMap<String, String> values) {
     /**
      * Constants of an enum, in its order, from their names in lower case with commas in between.
      *
-     * @throws IllegalArgumentException if one is not known
+     * @throws BadArgumentException if one is not known
      */
     public <E extends Enum<E>> Set<E> some(String name, Class<E> type) {
         return Arrays.stream(values.get(name).split(","))
@@ -80,7 +89,7 @@ public record Arguments(SortedMap<String, String> values) {
                 .findFirst()
                 .orElseThrow(
                         () ->
-                                new IllegalArgumentException(
+                                new BadArgumentException(
                                         name + "=" + value + " is not one of " + all(type)));
     }
 

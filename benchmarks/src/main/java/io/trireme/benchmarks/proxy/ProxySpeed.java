@@ -8,6 +8,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.load.Arguments;
+import io.trireme.benchmarks.load.BadArgumentException;
 import io.trireme.benchmarks.load.Percentiles;
 import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.client.ApiClient;
@@ -73,13 +74,12 @@ public final class ProxySpeed {
                                 "kube-proxy-changes",
                                 "20"));
         if (given.count("services") > ProbedServices.COUNT_MAX) {
-            throw new IllegalArgumentException(
-                    "services must be at most " + ProbedServices.COUNT_MAX);
+            throw new BadArgumentException("services must be at most " + ProbedServices.COUNT_MAX);
         }
         String api = given.values().get("api");
         if (!api.equals("server")
                 && !(api.equals("memory") && given.values().get("kube-proxy").isEmpty())) {
-            throw new IllegalArgumentException("api must be server, or memory without kube-proxy");
+            throw new BadArgumentException("api must be server, or memory without kube-proxy");
         }
         var commands = new Commands();
         prepareNamespace(commands);

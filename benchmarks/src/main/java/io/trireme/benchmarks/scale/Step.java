@@ -1,5 +1,7 @@
 package io.trireme.benchmarks.scale;
 
+import io.trireme.benchmarks.load.BadArgumentException;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,11 +16,11 @@ record Step(int nodes, int pods) {
     /**
      * Doubles the nodes from {@code firstNodes} up to the last step, with pods in proportion.
      *
-     * @throws IllegalArgumentException unless each node gets 1 to 110 pods
+     * @throws BadArgumentException unless each node gets 1 to 110 pods
      */
     static List<Step> plan(int firstNodes, Step last) {
         if (last.pods < last.nodes || last.pods > (long) PODS_PER_NODE_MAX * last.nodes) {
-            throw new IllegalArgumentException(
+            throw new BadArgumentException(
                     "pods must be 1 to " + PODS_PER_NODE_MAX + " times nodes");
         }
         var steps = new ArrayList<Step>();

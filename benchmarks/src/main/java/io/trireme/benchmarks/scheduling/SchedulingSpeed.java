@@ -5,6 +5,7 @@ import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 import io.trireme.benchmarks.controlplane.StockControlPlane;
 import io.trireme.benchmarks.controlplane.TriremeControlPlane;
 import io.trireme.benchmarks.load.Arguments;
+import io.trireme.benchmarks.load.BadArgumentException;
 import io.trireme.benchmarks.scheduling.SchedulingClient.Round;
 
 import java.io.IOException;
@@ -43,7 +44,7 @@ public final class SchedulingSpeed {
                                 "kubernetes",
                                 ""));
         if (given.count("nodes") < PodWorkload.ZONES) {
-            throw new IllegalArgumentException("nodes must be at least " + PodWorkload.ZONES);
+            throw new BadArgumentException("nodes must be at least " + PodWorkload.ZONES);
         }
         var workloads = given.some("workloads", PodWorkload.class);
         System.out.println("Machine: " + Machine.describe());

@@ -23,14 +23,16 @@ final class ArgumentsTest {
 
     @Test
     void anUnknownNameIsRefused() {
-        assertThrows(IllegalArgumentException.class, () -> parse("kils=2"));
-        assertThrows(IllegalArgumentException.class, () -> parse("kills"));
+        assertThrows(BadArgumentException.class, () -> parse("kils=2"));
+        assertThrows(BadArgumentException.class, () -> parse("kills"));
     }
 
     @Test
     void whatIsNoCountIsRefused() {
-        assertThrows(IllegalArgumentException.class, () -> parse("kills=0").count("kills"));
-        assertThrows(IllegalArgumentException.class, () -> parse("kills=many").count("kills"));
+        assertThrows(BadArgumentException.class, () -> parse("kills=0").count("kills"));
+        var text =
+                assertThrows(BadArgumentException.class, () -> parse("kills=many").count("kills"));
+        assertEquals("kills=many is not a whole number up to 2147483647", text.getMessage());
     }
 
     @Test
@@ -40,12 +42,12 @@ final class ArgumentsTest {
         assertEquals(
                 Set.of(DayOfWeek.MONDAY, DayOfWeek.FRIDAY), given.some("days", DayOfWeek.class));
         var unknown = Arguments.parse(new String[] {"days=noday"}, days);
-        assertThrows(IllegalArgumentException.class, () -> unknown.some("days", DayOfWeek.class));
+        assertThrows(BadArgumentException.class, () -> unknown.some("days", DayOfWeek.class));
     }
 
     @Test
     void noneIsACountOnlyWhereSomethingMayBeLeftOut() {
         assertEquals(0, parse("kills=0").countOrNone("kills"));
-        assertThrows(IllegalArgumentException.class, () -> parse("kills=-1").countOrNone("kills"));
+        assertThrows(BadArgumentException.class, () -> parse("kills=-1").countOrNone("kills"));
     }
 }
