@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** A build whose training fails goes on without AOT caches, so nothing else would notice. */
+/** A build only warns if its training load fails, so no other test would notice. */
 final class TrainingLoadIT {
     @Test
     void aServerAcceptsEveryRequestAndARejectedOneEndsTheRun() throws Exception {
