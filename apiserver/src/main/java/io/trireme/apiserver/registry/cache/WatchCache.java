@@ -199,12 +199,19 @@ public final class WatchCache {
 
     /** Runs a change under the lock. Watchers are woken afterwards, since each takes it next. */
     private void change(Runnable change) {
-        List<Runnable> woken;
-        synchronized (lock) {
-            change.run();
-            woken = waiters.takeWoken();
+        try {
+            synchronized (lock) {
+                change.run();
+            }
+        } finally {
+            takeWoken().forEach(Runnable::run);
         }
-        woken.forEach(Runnable::run);
+    }
+
+    private List<Runnable> takeWoken() {
+        synchronized (lock) {
+            return waiters.takeWoken();
+        }
     }
 
     /** How many watchers wait for events just now. */
