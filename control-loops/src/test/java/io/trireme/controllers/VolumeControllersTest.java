@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -226,6 +227,52 @@ class VolumeControllersTest {
             cluster.server.clearInterceptors();
             eventually(() -> assertEquals("Bound", claimed("c").getStatus().getPhase()));
             assertEquals(List.of(), shop.messages("ClaimLost"));
+        }
+    }
+
+    @Test
+    void claimIsNotLostWhenItsVolumeArrivesDuringTheLiveRead() {
+        var claim =
+                cluster.server.add(
+                        new PersistentVolumeClaimBuilder(claim("c", "1Gi"))
+                                .editMetadata()
+                                .withFinalizers("kubernetes.io/pvc-protection")
+                                .addToAnnotations("pv.kubernetes.io/bind-completed", "yes")
+                                .endMetadata()
+                                .editSpec()
+                                .withVolumeName("v")
+                                .endSpec()
+                                .build());
+        var volume =
+                new PersistentVolumeBuilder(volume("v", "1Gi"))
+                        .editMetadata()
+                        .withFinalizers("kubernetes.io/pv-protection")
+                        .endMetadata()
+                        .editSpec()
+                        .withNewClaimRef()
+                        .withNamespace("shop")
+                        .withName("c")
+                        .withUid(claim.getMetadata().getUid())
+                        .endClaimRef()
+                        .endSpec()
+                        .build();
+        var phases = new CopyOnWriteArraySet<String>();
+        cluster.server.intercept(
+                call -> {
+                    if (!call.pathAndQuery().equals("/api/v1/persistentvolumes/v")
+                            || cluster.find(PersistentVolume.class, "v").isPresent()) {
+                        phases.add(claimed("c").getStatus().getPhase());
+                        return;
+                    }
+                    cluster.server.add(volume);
+                    // The write of a later volume's finalizer shows that the cache has both.
+                    cluster.server.add(volume("later", "1Gi"));
+                    eventually(() -> assertTrue(asked("/api/v1/persistentvolumes/later")));
+                });
+
+        try (var _ = open()) {
+            eventually(() -> assertEquals("Bound", claimed("c").getStatus().getPhase()));
+            assertFalse(phases.contains("Lost"), phases::toString);
         }
     }
 

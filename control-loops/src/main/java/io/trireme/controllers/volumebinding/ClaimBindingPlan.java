@@ -170,7 +170,8 @@ record ClaimBindingPlan(
         return new ClaimStep.Lose(Notice.warning("ClaimLost", message));
     }
 
-    private Optional<PersistentVolume> findVolume(PersistentVolumeClaim claim) {
+    /** The volume that the claim names, as this plan saw it. */
+    Optional<PersistentVolume> findVolume(PersistentVolumeClaim claim) {
         return volumes.stream()
                 .filter(one -> one.getMetadata().getName().equals(VolumeStates.volumeOf(claim)))
                 .findFirst();

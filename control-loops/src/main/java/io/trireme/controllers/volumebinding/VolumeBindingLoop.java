@@ -132,13 +132,14 @@ public final class VolumeBindingLoop {
     }
 
     private Optional<Duration> reconcile(PersistentVolumeClaim claim) throws InterruptedException {
-        switch (caches.around(claim).next(claim)) {
+        ClaimBindingPlan plan = caches.around(claim);
+        switch (plan.next(claim)) {
             case ClaimStep.Leave() -> {}
             case ClaimStep.Bind(var volume) -> writer.bind(volume, claim);
             case ClaimStep.AssignClass(var name) -> writer.assignClass(claim, name);
             case ClaimStep.Lose(var notice) -> {
                 if (!VolumeStates.phase(claim).equals("Lost")) {
-                    if (!showsVolumeOf(claim)) {
+                    if (!sawCurrentVolume(plan, claim)) {
                         return Optional.of(OwnerWrites.CACHE_WAIT);
                     }
                     writer.tell(writer.phase(claim, "Lost"), notice);
@@ -158,14 +159,15 @@ public final class VolumeBindingLoop {
     }
 
     /**
-     * Whether the cache has the volume that a claim names as the server has it. Volumes may come
-     * later than claims, and nobody shall be told that data is lost because of that.
+     * Whether the plan saw the claim's volume as the server has it. A volume can reach the cache
+     * after its claim, even during this call, and that must not be reported as lost data.
      */
-    private boolean showsVolumeOf(PersistentVolumeClaim claim) throws InterruptedException {
+    private boolean sawCurrentVolume(ClaimBindingPlan plan, PersistentVolumeClaim claim)
+            throws InterruptedException {
         String name = VolumeStates.volumeOf(claim);
         return name.isEmpty()
                 || version(volumes.find(ObjectKey.clusterScoped(name)))
-                        .equals(version(caches.index().of(claim)));
+                        .equals(version(plan.findVolume(claim)));
     }
 
     private static Optional<String> version(Optional<PersistentVolume> volume) {
