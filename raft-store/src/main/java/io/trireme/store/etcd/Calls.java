@@ -41,7 +41,7 @@ final class Calls {
     }
 
     /** What a caller is told of a failure; one that nobody foresaw is logged. */
-    static StatusRuntimeException error(RuntimeException failure) {
+    static StatusRuntimeException error(Throwable failure) {
         return switch (failure) {
             case StatusRuntimeException refusal -> refusal;
             case StoreException known -> EtcdErrors.of(known);

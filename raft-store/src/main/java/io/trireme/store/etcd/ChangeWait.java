@@ -44,7 +44,7 @@ final class ChangeWait implements LongRunningCalls.LastingCall, AutoCloseable {
     static ChangeWait open(Store store, LongRunningCalls calls) {
         var wait = new ChangeWait(store, calls);
         calls.add(wait);
-        wait.call.addListener(wait.gone, Runnable::run);
+        wait.call.addListener(wait.gone, LongWait.OFF_EVENT_LOOP);
         return wait;
     }
 

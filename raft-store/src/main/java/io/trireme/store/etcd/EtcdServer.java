@@ -76,7 +76,6 @@ public final class EtcdServer implements AutoCloseable {
                     NettyServerBuilder.forAddress(
                                     config.bind(),
                                     SharedPort.credentials(tls, new HttpEndpoints(store, calls)))
-                            .executor(calls)
                             // A window that adapts itself is measured by a ping for nearly each
                             // call.
                             .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
@@ -89,6 +88,7 @@ public final class EtcdServer implements AutoCloseable {
                             .addStreamTracerFactory(metrics.tracers());
             services.forEach(builder::addService);
             door.interceptors().forEach(builder::intercept);
+            KvCallDispatch.install(builder, calls);
             Server server = builder.build().start();
             LOG.atInfo()
                     .addKeyValue("address", server.getListenSockets())

@@ -5,6 +5,7 @@ import io.grpc.Contexts;
 import io.grpc.StatusRuntimeException;
 import io.trireme.store.StoreException;
 
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -12,6 +13,10 @@ import java.util.function.Supplier;
  * when the call's client is gone or out of time, or the door ends the call.
  */
 final class LongWait implements LongRunningCalls.LastingCall {
+    /** For cancellation listeners that take locks: gRPC cancels a call on its event loop. */
+    static final Executor OFF_EVENT_LOOP =
+            task -> Thread.ofVirtual().name("etcd-cancel").start(task);
+
     private final Thread thread = Thread.currentThread();
 
     /** Why the call must end, or null; guarded by this. */
@@ -34,7 +39,7 @@ final class LongWait implements LongRunningCalls.LastingCall {
                 context -> wait.end(Contexts.statusFromCancelled(context).asRuntimeException());
         Context call = Context.current();
         calls.add(wait);
-        call.addListener(gone, Runnable::run);
+        call.addListener(gone, OFF_EVENT_LOOP);
         try {
             return action.get();
         } catch (StoreException e) {

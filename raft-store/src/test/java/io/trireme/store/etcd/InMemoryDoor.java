@@ -49,9 +49,10 @@ final class InMemoryDoor implements AutoCloseable {
         var door = new EtcdServices(config, hindered, clock, () -> clock.millis() * 1_000_000);
         lasting = door.lastingCalls();
         String name = InProcessServerBuilder.generateName();
-        var builder = InProcessServerBuilder.forName(name).executor(calls);
+        var builder = InProcessServerBuilder.forName(name);
         door.services().forEach(builder::addService);
         door.interceptors().forEach(builder::intercept);
+        KvCallDispatch.install(builder, calls);
         try {
             server = builder.build().start();
         } catch (IOException e) {

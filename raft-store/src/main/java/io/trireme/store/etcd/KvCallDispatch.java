@@ -1,0 +1,132 @@
+package io.trireme.store.etcd;
+
+import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerBuilder;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallExecutorSupplier;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.trireme.store.etcd.wire.KVGrpc;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * The handoff of a KV call from the event loop to its thread. gRPC would hand over three times: for
+ * the headers, the request and the end of the call. Here the event loop collects the request, and
+ * one task runs all other interceptors and the service. Their {@code onComplete} and {@code
+ * onCancel} may run on the event loop, and must not block. The same holds for the cancellation
+ * listeners of every service.
+ */
+final class KvCallDispatch implements ServerInterceptor, ServerCallExecutorSupplier {
+    private final Executor threads;
+
+    private KvCallDispatch(Executor threads) {
+        this.threads = threads;
+    }
+
+    /** Sets the server's executors. Call it after all other interceptors have been added. */
+    static void install(ServerBuilder<?> server, Executor threads) {
+        var dispatch = new KvCallDispatch(threads);
+        server.directExecutor().callExecutor(dispatch).intercept(dispatch);
+    }
+
+    private static boolean isKv(ServerCall<?, ?> call) {
+        return KVGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName());
+    }
+
+    @Override
+    public <Q, A> Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
+        return isKv(call) ? Runnable::run : threads;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (!isKv(call)) {
+            return next.startCall(call, headers);
+        }
+        // Two, in order to detect a client that sends too many.
+        call.request(2);
+        return new UnaryCall<>(call, headers, next);
+    }
+
+    private final class UnaryCall<Q, A> extends ServerCall.Listener<Q> {
+        private final ServerCall<Q, A> call;
+        private final Metadata headers;
+        private final ServerCallHandler<Q, A> next;
+
+        /** Completes when the task is done with the listener, which is not thread-safe. */
+        private final CompletableFuture<ServerCall.Listener<Q>> served = new CompletableFuture<>();
+
+        private Q request;
+        private boolean rejected;
+
+        UnaryCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            this.call = call;
+            this.headers = headers;
+            this.next = next;
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            if (request == null) {
+                request = message;
+            } else {
+                rejected = true;
+                call.close(Status.INTERNAL.withDescription("Too many requests"), new Metadata());
+            }
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!rejected) {
+                threads.execute(Context.current().wrap(this::serve));
+            }
+        }
+
+        private void serve() {
+            try {
+                var listener = next.startCall(new AlreadyRead<>(call), headers);
+                try {
+                    if (request != null) {
+                        listener.onMessage(request);
+                    }
+                    listener.onHalfClose();
+                } finally {
+                    served.complete(listener);
+                }
+            } catch (RuntimeException | Error e) {
+                call.close(Calls.error(e).getStatus(), new Metadata());
+            }
+        }
+
+        @Override
+        public void onComplete() {
+            onceServed(ServerCall.Listener::onComplete);
+        }
+
+        @Override
+        public void onCancel() {
+            onceServed(ServerCall.Listener::onCancel);
+        }
+
+        private void onceServed(Consumer<ServerCall.Listener<Q>> event) {
+            var _ = served.thenAccept(event);
+        }
+    }
+
+    /** A call without further messages. Requesting them would only wake the event loop. */
+    private static final class AlreadyRead<Q, A> extends SimpleForwardingServerCall<Q, A> {
+        AlreadyRead(ServerCall<Q, A> call) {
+            super(call);
+        }
+
+        @Override
+        public void request(int messages) {}
+    }
+}

@@ -1,0 +1,164 @@
+package io.trireme.store.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.trireme.store.etcd.wire.KVGrpc;
+import io.trireme.store.etcd.wire.PutRequest;
+import io.trireme.store.etcd.wire.PutResponse;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Everything runs on the test's thread, which also decides when a task runs. */
+final class KvCallDispatchTest {
+    private final List<Runnable> tasks = new ArrayList<>();
+    private final List<String> steps = new ArrayList<>();
+    private Runnable duringPut = () -> {};
+    private Status.Code result;
+    private Server server;
+    private ManagedChannel channel;
+
+    private final class Service extends KVGrpc.KVImplBase implements ServerInterceptor {
+        @Override
+        public void put(PutRequest request, StreamObserver<PutResponse> caller) {
+            Calls.answer(
+                    caller,
+                    () -> {
+                        duringPut.run();
+                        steps.add("put");
+                        return PutResponse.getDefaultInstance();
+                    });
+        }
+
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            steps.add("start");
+            return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+                @Override
+                public void onComplete() {
+                    steps.add("complete");
+                }
+
+                @Override
+                public void onCancel() {
+                    steps.add("cancel");
+                }
+            };
+        }
+    }
+
+    @BeforeEach
+    void open() throws IOException {
+        String name = InProcessServerBuilder.generateName();
+        var service = new Service();
+        var builder = InProcessServerBuilder.forName(name).addService(service).intercept(service);
+        KvCallDispatch.install(builder, tasks::add);
+        server = builder.build().start();
+        channel = InProcessChannelBuilder.forName(name).directExecutor().build();
+    }
+
+    @AfterEach
+    void close() {
+        channel.shutdownNow();
+        server.shutdownNow();
+    }
+
+    private ClientCall<PutRequest, PutResponse> send(int requests) {
+        var call = channel.newCall(KVGrpc.getPutMethod(), CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        result = status.getCode();
+                    }
+                },
+                new Metadata());
+        call.request(1);
+        for (int i = 0; i < requests; i++) {
+            call.sendMessage(PutRequest.getDefaultInstance());
+        }
+        call.halfClose();
+        return call;
+    }
+
+    @Test
+    void oneTaskRunsTheInterceptorsAndTheService() {
+        send(1);
+        assertEquals(List.of(), steps);
+
+        tasks.getFirst().run();
+
+        assertEquals(Status.Code.OK, result);
+        assertEquals(List.of("start", "put", "complete"), steps);
+        assertEquals(1, tasks.size());
+    }
+
+    @Test
+    void aCallThatIsCancelledBeforeItsTaskWritesNothing() {
+        send(1).cancel("gave up", null);
+
+        tasks.getFirst().run();
+
+        assertEquals(List.of("start", "cancel"), steps);
+    }
+
+    @Test
+    void interceptorsSeeACancellationOnlyAfterTheService() {
+        var call = send(1);
+        duringPut = () -> call.cancel("gave up", null);
+
+        tasks.getFirst().run();
+
+        assertEquals(List.of("start", "put", "cancel"), steps);
+    }
+
+    @Test
+    void anErrorEndsTheCall() {
+        duringPut =
+                () -> {
+                    throw new StackOverflowError();
+                };
+        send(1);
+
+        tasks.getFirst().run();
+
+        assertEquals(Status.Code.INTERNAL, result);
+        assertEquals(List.of("start", "complete"), steps);
+    }
+
+    @Test
+    void aCallWithoutARequestIsRejected() {
+        send(0);
+
+        tasks.getFirst().run();
+
+        assertEquals(Status.Code.INTERNAL, result);
+    }
+
+    @Test
+    void aCallWithTwoRequestsIsRejected() {
+        send(2);
+
+        assertEquals(Status.Code.INTERNAL, result);
+        assertEquals(List.of(), tasks);
+    }
+}
