@@ -14,11 +14,13 @@ import java.util.function.IntSupplier;
  * and ends when all are back.
  */
 final class CommitDelay {
-    /** Longer would not pay, and an entry that took seconds says nothing of the next. */
-    private static final long NANOS_MAX = MILLISECONDS.toNanos(2);
+    /** An entry that took seconds says nothing about the next. */
+    private static final long NANOS_MAX = MILLISECONDS.toNanos(10);
 
-    /** Of the time that the last group took; half of it cost writes more than it saved. */
-    private static final int PART = 4;
+    /**
+     * Each writer after the first adds one such part of the last round's duration, up to all of it.
+     */
+    private static final int PARTS = 4;
 
     private final Condition allBack;
     private final IntSupplier waiting;
@@ -59,7 +61,7 @@ final class CommitDelay {
         }
         expected = waiting.getAsInt() + answered;
         try {
-            long left = Math.min(tookNanos / PART, nanosMax);
+            long left = limitNanos(answered, tookNanos);
             while (waiting.getAsInt() < expected && left > 0) {
                 left = allBack.awaitNanos(left);
             }
@@ -68,5 +70,12 @@ final class CommitDelay {
         } finally {
             expected = Integer.MAX_VALUE;
         }
+    }
+
+    /**
+     * A few writers wait little. Many gain more from sharing an entry than they lose by waiting.
+     */
+    long limitNanos(int answered, long tookNanos) {
+        return Math.min(tookNanos / PARTS * Math.min(answered - 1, PARTS), nanosMax);
     }
 }

@@ -65,4 +65,14 @@ class CommitDelayTest {
         assertEquals(0, awaitAfter(2, MILLISECONDS.toNanos(40)));
         assertTrue(System.nanoTime() - begun >= MILLISECONDS.toNanos(10));
     }
+
+    @Test
+    void theLimitGrowsWithTheWritersUpToOneRoundOrTenMilliseconds() {
+        var bounded = new CommitDelay(lock, () -> 0);
+
+        assertEquals(1_000, bounded.limitNanos(2, 4_000));
+        assertEquals(2_000, bounded.limitNanos(3, 4_000));
+        assertEquals(4_000, bounded.limitNanos(500, 4_000));
+        assertEquals(MILLISECONDS.toNanos(10), bounded.limitNanos(500, HOURS.toNanos(1)));
+    }
 }
