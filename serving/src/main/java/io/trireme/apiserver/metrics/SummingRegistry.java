@@ -1,6 +1,5 @@
 package io.trireme.apiserver.metrics;
 
-import com.codahale.metrics.ExponentiallyDecayingReservoir;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Reservoir;
@@ -106,7 +105,7 @@ public final class SummingRegistry extends MetricRegistry {
 
     /** Where each value passes, whichever way it was given. */
     private static final class SummingReservoir implements Reservoir {
-        private final Reservoir samples = new ExponentiallyDecayingReservoir();
+        private final Reservoir samples = new RotatingReservoir(System::nanoTime);
         private final LongAdder sum = new LongAdder();
 
         @Override
