@@ -35,6 +35,13 @@ public final class CacheFeed implements AutoCloseable {
     private static final KeyRange OBJECTS = KeyRange.prefix(Bytes.utf8(StorageKeys.ROOT));
     private static final Duration POLL_LIMIT = Duration.ofSeconds(5);
     private static final Duration LOADING_POLL_LIMIT = Duration.ofMillis(10);
+
+    /**
+     * Writes outside {@link #OBJECTS}, as by clients of the etcd API, wake the feed at most this
+     * often.
+     */
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(10);
+
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
     /** How much is read into new caches before the watch is polled again. */
@@ -259,10 +266,19 @@ public final class CacheFeed implements AutoCloseable {
         return reasonNotReady().isPresent() ? LOADING_POLL_LIMIT : POLL_LIMIT;
     }
 
+    private static Watch.Signal pollForEvents(Watch opened) throws InterruptedException {
+        opened.reportProgressFrom(Revision.MAX);
+        var signal = opened.poll(PROGRESS_INTERVAL);
+        opened.reportProgressFrom(Revision.ZERO);
+        return signal;
+    }
+
     private void follow(Watch opened, Revision current) throws InterruptedException {
+        boolean onlyProgress = false;
         while (true) {
-            switch (opened.poll(pollLimit())) {
+            switch (onlyProgress ? pollForEvents(opened) : opened.poll(pollLimit())) {
                 case Watch.Events(var events, var upTo) -> {
+                    onlyProgress = events.isEmpty() && upTo.isAfter(position) && fills.isEmpty();
                     if (fills.isEmpty() && !loaded()) {
                         replay(events);
                     } else {

@@ -2,8 +2,12 @@ package io.trireme.apiserver.registry.cache;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
+import io.trireme.store.Operation;
 import io.trireme.store.Revision;
+import io.trireme.store.Store;
+import io.trireme.store.Transaction;
 import io.trireme.store.Watch;
 import io.trireme.store.memory.ForwardingStore;
 import io.trireme.store.memory.InMemoryStore;
@@ -34,16 +38,33 @@ final class CacheFeedTest {
 
     @Test
     void cachesOfAQuietStoreLoadWithoutWaitingForAnEvent() throws InterruptedException {
-        var store =
-                new ForwardingStore(new InMemoryStore()) {
-                    @Override
-                    public Watch watch(KeyRange range, Revision from) {
-                        return new PatientWatch(super.watch(range, from));
-                    }
-                };
+        var store = patientStore();
         try (var feed = new CacheFeed(store, List.of(), new CacheMemory(store, 1 << 20))) {
             feed.start();
             assertTrue(feed.await(Revision.ZERO, Duration.ofSeconds(60)));
         }
+    }
+
+    @Test
+    void progressFollowsARunOfWritesToOtherKeys() throws InterruptedException {
+        var store = patientStore();
+        try (var feed = new CacheFeed(store, List.of(), new CacheMemory(store, 1 << 20))) {
+            feed.start();
+            for (int i = 0; i < 10; i++) {
+                var put = new Operation.Put(Bytes.utf8("/other/" + i), Bytes.EMPTY);
+                var written = store.commit(new Transaction(List.of(), List.of(put), List.of()));
+
+                assertTrue(feed.await(written.revision(), Duration.ofSeconds(60)));
+            }
+        }
+    }
+
+    private static Store patientStore() {
+        return new ForwardingStore(new InMemoryStore()) {
+            @Override
+            public Watch watch(KeyRange range, Revision from) {
+                return new PatientWatch(super.watch(range, from));
+            }
+        };
     }
 }
