@@ -10,9 +10,15 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Reads trees out of the caches. */
-record CacheReader(Map<GroupResource, WatchCache> caches) implements ObjectReader {
+record CacheReader(Map<GroupResource, WatchCache> caches, ParsedObjects parsed)
+        implements ObjectReader {
+    /** Admission reads these for every pod, and authentication for every ServiceAccount token. */
+    private static final Set<GroupResource> OFTEN_READ =
+            Set.of(new GroupResource("", "namespaces"), new GroupResource("", "serviceaccounts"));
+
     @Override
     public List<ObjectNode> list(GroupResource resource, String namespace) {
         return cache(resource).snapshot().namespace(namespace).stream()
@@ -47,7 +53,9 @@ record CacheReader(Map<GroupResource, WatchCache> caches) implements ObjectReade
 
     @Override
     public Optional<ObjectNode> find(GroupResource resource, String namespace, String name) {
-        return cache(resource).find(path(namespace, name)).flatMap(StoredObject::findTree);
+        return cache(resource)
+                .find(path(namespace, name))
+                .flatMap(OFTEN_READ.contains(resource) ? parsed::findTree : StoredObject::findTree);
     }
 
     @Override

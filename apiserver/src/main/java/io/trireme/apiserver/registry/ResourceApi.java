@@ -126,7 +126,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
         var caches = builtIn.caches();
         served = new ServedResources(resources, definitions);
         feed = new CacheFeed(store, caches.values(), memory);
-        reader = new CacheReader(caches);
+        reader = new CacheReader(caches, new ParsedObjects());
         index = new CacheIndex(caches);
         LiveReader live =
                 (resource, namespace, name) ->

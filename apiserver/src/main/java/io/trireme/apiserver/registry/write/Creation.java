@@ -9,6 +9,7 @@ import io.trireme.apiserver.AuditAnnotations;
 import io.trireme.apiserver.registry.admission.AdmissionChain;
 import io.trireme.apiserver.registry.admission.AdmissionRequest.Operation;
 import io.trireme.apiserver.registry.object.Clock;
+import io.trireme.apiserver.registry.object.Effects;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.registry.object.ObjectStorage;
@@ -185,7 +186,7 @@ public final class Creation {
         var key = resource.key(context.namespace(), name);
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             // A copy: what the effects choose for it may be taken when it is written.
-            var object = wanted.deepCopy();
+            var object = resource.effects().equals(Effects.NONE) ? wanted : wanted.deepCopy();
             var charge = quotas.charge(context, object, Optional.empty(), attempt > 0);
             var attached =
                     resource.effects()
