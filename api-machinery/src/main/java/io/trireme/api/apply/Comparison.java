@@ -43,6 +43,10 @@ record Comparison(FieldSet added, FieldSet modified, FieldSet removed) {
     private record Walk(Comparison result, Deque<PathElement> path) {
         /** Either side may be missing (null), not both. */
         void compare(JsonNode before, JsonNode after, Optional<Schema> schema) {
+            // Most updates leave spec or status alone. Only near the root, to keep the walk linear.
+            if (path.size() <= 2 && before != null && before.equals(after)) {
+                return;
+            }
             var shape = Shape.of(schema, before, after);
             if (shape == Shape.WHOLE || (isEmpty(before) && isEmpty(after))) {
                 leaf(before, after);

@@ -111,7 +111,11 @@ sealed interface PathElement extends Comparable<PathElement> {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // A walk inserts many paths with the same prefix.
     default int compareTo(PathElement other) {
+        if (this == other) {
+            return 0;
+        }
         return switch (this) {
             case Field(var name) when other instanceof Field that -> name.compareTo(that.name());
             case Key(var keys) when other instanceof Key that -> compare(keys, that.keys());

@@ -19,6 +19,9 @@ public record PodStandard(SecurityLevel level, int minor) {
      * @param pod or the template of one
      */
     public List<Violation> violations(JsonNode pod) {
+        if (level == SecurityLevel.PRIVILEGED) {
+            return List.of();
+        }
         var secured = new SecuredPod(pod);
         return Check.of(this).stream()
                 .map(check -> check.rule().apply(secured))
