@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -26,6 +27,9 @@ final class Inbox {
     private final List<BooleanSupplier> replays = new ArrayList<>();
     private final Map<Key, ClusterEvent<?>> changes = new LinkedHashMap<>();
     private final List<Runnable> tasks = new ArrayList<>();
+
+    /** {@code notify} would wake a virtual thread by way of another thread. */
+    private final Semaphore arrivals = new Semaphore(0);
 
     /**
      * Whether the scheduling thread knows any objects. From then on a deletion does not cancel an
@@ -85,20 +89,23 @@ final class Inbox {
                             earlier.before().map(change.kind()::cast),
                             change.after());
                 });
-        notifyAll();
+        arrivals.release();
     }
 
     /** The task runs after all changes that were reported before it. */
     synchronized void post(Runnable task) {
         tasks.add(task);
-        notifyAll();
+        arrivals.release();
     }
 
     /** Takes everything, after waiting at most this long for anything. */
-    synchronized Batch take(long waitNanos) throws InterruptedException {
-        if (changes.isEmpty() && tasks.isEmpty()) {
-            TimeUnit.NANOSECONDS.timedWait(this, waitNanos);
-        }
+    Batch take(long waitNanos) throws InterruptedException {
+        var _ = arrivals.tryAcquire(waitNanos, TimeUnit.NANOSECONDS);
+        return drain();
+    }
+
+    private synchronized Batch drain() {
+        arrivals.drainPermits();
         var batch = new Batch(List.copyOf(changes.values()), List.copyOf(tasks));
         if (!batch.changes.isEmpty()) {
             changes.clear();

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
 
 /**
  * What the reflector saw and the cache does not have yet. Of several changes of one object only the
@@ -53,6 +54,12 @@ final class DeltaQueue<T extends HasMetadata> {
     private boolean dirty;
     private boolean closed;
 
+    /**
+     * Has a permit while dirty or closed. {@code notify} would wake a virtual thread by way of
+     * another thread.
+     */
+    private final Semaphore ready = new Semaphore(0);
+
     synchronized void replace(Map<ObjectKey, T> objects, String newResourceVersion) {
         replacement = Optional.of(objects);
         changes.clear();
@@ -76,36 +83,42 @@ final class DeltaQueue<T extends HasMetadata> {
     /** All changes up to this version have been given. */
     synchronized void progress(String newResourceVersion) {
         resourceVersion = newResourceVersion;
-        dirty = true;
-        notifyAll();
+        signal();
     }
 
     synchronized void join(EventHandler<T> handler) {
         joined.add(handler);
-        dirty = true;
-        notifyAll();
+        signal();
     }
 
     /** All handlers shall hear of every object again, as added. */
     synchronized void replay() {
         replay = true;
-        dirty = true;
-        notifyAll();
+        signal();
     }
 
     /** The same of the objects of one namespace. */
     synchronized void replay(String namespace) {
         replayed.add(namespace);
-        dirty = true;
-        notifyAll();
+        signal();
     }
 
     /** Waits for something to apply; empty when the queue is closed. */
-    synchronized Optional<Batch<T>> take() throws InterruptedException {
-        while (!dirty && !closed) {
-            wait();
+    Optional<Batch<T>> take() throws InterruptedException {
+        ready.acquire();
+        return drain();
+    }
+
+    private synchronized void signal() {
+        if (!dirty) {
+            dirty = true;
+            ready.release();
         }
+    }
+
+    private synchronized Optional<Batch<T>> drain() {
         if (closed) {
+            ready.release();
             return Optional.empty();
         }
         var batch = new Batch<>(replacement, changes, resourceVersion, joined, replay, replayed);
@@ -120,6 +133,6 @@ final class DeltaQueue<T extends HasMetadata> {
 
     synchronized void close() {
         closed = true;
-        notifyAll();
+        signal();
     }
 }
