@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /** The command line. A wrong use or configuration ends with one sentence and a code of its own. */
 @Command(
@@ -96,8 +97,7 @@ public final class Trireme implements Runnable {
         // Before anything of gRPC, which logs by java.util.logging.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
-        boolean agent = args.length > 0 && args[0].equals("agent");
-        System.exit((agent ? agentCommandLine() : commandLine()).execute(args));
+        System.exit(commandLineFor(args.length > 0 ? args[0] : "").execute(args));
     }
 
     /** Without a command: what there is. */
@@ -110,11 +110,25 @@ public final class Trireme implements Runnable {
         return reportingErrors(new CommandLine(new Trireme()));
     }
 
-    /** The agent runs without the servers' libraries, so it must not load the other commands. */
-    private static CommandLine agentCommandLine() {
+    /** Builds only the named command, if it exists: building all initializes most of Trireme. */
+    static CommandLine commandLineFor(String name) {
+        return switch (name) {
+            case "help" -> commandLine();
+            // The agent runs without the servers' libraries, so it must not load the other
+            // commands.
+            case "agent" -> withOnly(AgentCommand.class);
+            default ->
+                    Arrays.stream(Trireme.class.getAnnotation(Command.class).subcommands())
+                            .filter(type -> type.getAnnotation(Command.class).name().equals(name))
+                            .findFirst()
+                            .map(Trireme::withOnly)
+                            .orElseGet(Trireme::commandLine);
+        };
+    }
+
+    private static CommandLine withOnly(Class<?> command) {
         return reportingErrors(
-                new CommandLine(CommandSpec.create().name("trireme"))
-                        .addSubcommand(new AgentCommand()));
+                new CommandLine(CommandSpec.create().name("trireme")).addSubcommand(command));
     }
 
     private static CommandLine reportingErrors(CommandLine root) {

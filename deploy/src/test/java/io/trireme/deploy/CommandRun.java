@@ -14,7 +14,7 @@ final class CommandRun {
 
     /** The exit code. */
     int run(String... arguments) {
-        return Trireme.commandLine()
+        return Trireme.commandLineFor(arguments.length > 0 ? arguments[0] : "")
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(arguments);

@@ -33,6 +33,20 @@ final class TriremeCommandTest {
     }
 
     @Test
+    void aCommandThatIsBuiltAloneHasTheSameUsage() {
+        Trireme.commandLine()
+                .getSubcommands()
+                .forEach(
+                        (name, command) ->
+                                assertEquals(
+                                        command.getUsageMessage(),
+                                        Trireme.commandLineFor(name)
+                                                .getSubcommands()
+                                                .get(name)
+                                                .getUsageMessage()));
+    }
+
+    @Test
     void everyCommandHasHelp() {
         for (String name : Trireme.commandLine().getSubcommands().keySet()) {
             assertEquals(0, command.run(name, "--help"), name);
