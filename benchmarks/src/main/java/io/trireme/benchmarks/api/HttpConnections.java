@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -179,6 +180,20 @@ public final class HttpConnections implements AutoCloseable {
 
     /** Sends a request on the first connection and waits for the response. */
     Response call(HttpMethod method, String path, String body) throws InterruptedException {
+        return call(0, method, path, body);
+    }
+
+    /**
+     * Creates an object and waits for the response.
+     *
+     * @throws IllegalStateException unless it was created
+     */
+    public void create(int connection, String path, String body) throws InterruptedException {
+        call(connection, HttpMethod.POST, path, body).require(HttpResponseStatus.CREATED.code());
+    }
+
+    private Response call(int connection, HttpMethod method, String path, String body)
+            throws InterruptedException {
         var response = new CompletableFuture<Response>();
         var text = new StringBuilder();
         var receiver =
@@ -193,7 +208,7 @@ public final class HttpConnections implements AutoCloseable {
                         response.complete(new Response(status, text.toString()));
                     }
                 };
-        send(0, method, path, "application/json", body, receiver);
+        send(connection, method, path, "application/json", body, receiver);
         try {
             return response.get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
+import io.trireme.benchmarks.api.HttpConnections;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 import io.trireme.benchmarks.load.Parallel;
 import io.trireme.client.ApiCall;
@@ -21,6 +22,7 @@ import io.trireme.client.WatchOptions;
 import io.trireme.client.WatchedEvent;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.json.ObjectCodec;
 
 import java.io.IOException;
 import java.net.URI;
@@ -40,6 +42,7 @@ public final class SchedulingClient implements AutoCloseable {
     private static final int CALLERS = 32;
     private static final int GROUP_SIZE_MAX = 100;
     private static final String NAMESPACE = "default";
+    private static final String PODS = "/api/v1/namespaces/" + NAMESPACE + "/pods";
     private static final String NODE_PREFIX = "node-";
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -139,23 +142,24 @@ public final class SchedulingClient implements AutoCloseable {
         rounds++;
         String prefix = prefix();
         int groupSize = Math.min(GROUP_SIZE_MAX, nodes / 2);
+        // Encoded ahead and sent raw: the client shares the cores with what it measures.
+        var bodies = new ArrayList<String>();
+        for (int number = 0; number < pods; number++) {
+            Pod pod = workload.pod(NAMESPACE, prefix + number, prefix + number / groupSize);
+            bodies.add(new String(ObjectCodec.write(pod), UTF_8));
+        }
         var resource = client(0).resource(Pod.class);
         String version =
                 resource.list(NAMESPACE, ListOptions.ALL.withPage(1, "")).resourceVersion();
         var bindings = new FutureTask<>(() -> awaitBindings(version, pods));
         Thread.ofVirtual().name("bindings").start(bindings);
-        try {
+        try (var connections = HttpConnections.open(controlPlane, CALLERS)) {
             Duration cpu = controlPlane.cpuTime();
             long start = System.nanoTime();
-            inParallel(
+            Parallel.run(
+                    CALLERS,
                     pods,
-                    (client, number) ->
-                            client.resource(Pod.class)
-                                    .create(
-                                            workload.pod(
-                                                    NAMESPACE,
-                                                    prefix + number,
-                                                    prefix + number / groupSize)));
+                    (caller, number) -> connections.create(caller, PODS, bodies.get(number)));
             Duration created = Duration.ofNanos(System.nanoTime() - start);
             var groups = bindings.get();
             return new Round(
