@@ -81,10 +81,12 @@ public final class AttachDetachLoop {
 
     private Optional<Duration> reconcile(CsiVolumeId id) throws InterruptedException {
         List<PersistentVolume> volumes = caches.volumesOf(id);
-        if (!caches.states(id).isEmpty() && unseen.existFor(id)) {
+        boolean used = !caches.states(id).isEmpty();
+        if (used && unseen.existFor(id)) {
             return Optional.of(CACHE_WAIT);
         }
-        List<AttachmentState> states = caches.states(id);
+        // Without that check, a pod that has just arrived must wait for its own reconcile.
+        List<AttachmentState> states = used ? caches.states(id) : List.of();
         Map<String, Duration> unwantedFor = age(id, states);
         boolean exclusive = !volumes.stream().allMatch(AttachmentPlan::allowsManyNodes);
         boolean held = states.stream().anyMatch(state -> state.attachment().isPresent());

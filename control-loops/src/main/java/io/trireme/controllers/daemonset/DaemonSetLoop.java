@@ -122,18 +122,20 @@ public final class DaemonSetLoop {
         }
         var actor = new OwnedPods(set, caches.writes().ofDependents(), term);
         actor.resolveDoubt(set.getSpec().getSelector());
+        boolean caughtUp = earlier.caughtUp();
         Optional<DaemonSet> settled = caches.findSettled(key);
         return settled.isPresent()
-                ? advance(settled.get(), actor)
+                ? advance(settled.get(), actor, caughtUp)
                 : Optional.of(OwnerWrites.CACHE_WAIT);
     }
 
     /** One step towards what the set asks for; the status tells how far it is, even on failure. */
-    private Optional<Duration> advance(DaemonSet set, OwnedPods actor) throws InterruptedException {
+    private Optional<Duration> advance(DaemonSet set, OwnedPods actor, boolean caughtUp)
+            throws InterruptedException {
         List<Pod> owned = claim(set);
         Workload<DaemonSet> workload = workload(set, owned);
         Versions versions = history.record(workload);
-        if (!earlier.shown(set, set.getSpec().getSelector(), owned)) {
+        if (!caughtUp && !earlier.shown(set, set.getSpec().getSelector(), owned)) {
             return Optional.of(OwnerWrites.CACHE_WAIT);
         }
         Timeline time = timelines.begin(ObjectKey.of(set));

@@ -59,6 +59,14 @@ public final class EarlierTerms<T extends HasMetadata> {
     }
 
     /**
+     * Whether the caches show all earlier terms, so that {@link #shown} is not needed. Call it
+     * before reading them: they may catch up while a plan is being made from older objects.
+     */
+    public boolean caughtUp() {
+        return reached(owners) && reached(pods);
+    }
+
+    /**
      * Whether pods may be made and deleted for an owner by what the caches show. If not, plan again
      * when {@link OwnerWrites#findSettled} finds the owner. One that is gone is an exception with
      * code 404.
@@ -68,7 +76,7 @@ public final class EarlierTerms<T extends HasMetadata> {
     public boolean shown(T owner, LabelSelector selector, Collection<Pod> cached)
             throws InterruptedException {
         String uid = owner.getMetadata().getUid();
-        if (met.contains(uid) || (reached(owners) && reached(pods))) {
+        if (met.contains(uid)) {
             return true;
         }
         ObjectKey key = ObjectKey.of(owner);

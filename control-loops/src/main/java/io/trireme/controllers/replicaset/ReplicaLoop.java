@@ -118,9 +118,10 @@ public final class ReplicaLoop<T extends HasMetadata> {
         }
         LabelSelector selector = known.kind().view().apply(cached.get()).getSpec().getSelector();
         actor(cached.get()).resolveDoubt(selector);
+        boolean caughtUp = earlier.caughtUp();
         Optional<T> settled = known.writes().findSettled(key);
         return settled.isPresent()
-                ? advance(key, settled.get())
+                ? advance(key, settled.get(), caughtUp)
                 : Optional.of(OwnerWrites.CACHE_WAIT);
     }
 
@@ -128,14 +129,17 @@ public final class ReplicaLoop<T extends HasMetadata> {
         return new OwnedPods(owner, known.writes().ofDependents(), term);
     }
 
-    private Optional<Duration> advance(ObjectKey key, T owner) throws InterruptedException {
+    private Optional<Duration> advance(ObjectKey key, T owner, boolean caughtUp)
+            throws InterruptedException {
         ReplicaSet set = known.kind().view().apply(owner);
         Timeline time = timelines.begin(key);
         List<Pod> owned =
                 ReadyTimes.corrected(claim(owner), set.getSpec().getMinReadySeconds(), time);
         Instant now = time.wall();
         ReplicaSetPlan plan = ReplicaSetPlan.of(set, owned, related(owner, owned), now);
-        if (plan.difference() != 0 && !earlier.shown(owner, set.getSpec().getSelector(), owned)) {
+        if (plan.difference() != 0
+                && !caughtUp
+                && !earlier.shown(owner, set.getSpec().getSelector(), owned)) {
             return Optional.of(OwnerWrites.CACHE_WAIT);
         }
         List<RuntimeException> failures = act(actor(owner), owner, set, plan);

@@ -136,6 +136,7 @@ public final class StatefulSetLoop {
             timelines.forget(key);
             return Optional.empty();
         }
+        boolean caughtUp = earlier.caughtUp();
         Optional<StatefulSet> settled = caches.own().findSettled(key);
         if (settled.isEmpty()) {
             return Optional.of(OwnerWrites.CACHE_WAIT);
@@ -148,12 +149,12 @@ public final class StatefulSetLoop {
                 ReadyTimes.corrected(
                         owned, set.getSpec().getMinReadySeconds(), timelines.begin(key));
         return set.getMetadata().getDeletionTimestamp() == null
-                ? advance(set, owned)
+                ? advance(set, owned, caughtUp)
                 : updateStatus(set, Revisions.stored(set), owned);
     }
 
     /** One step towards what the set asks for; the status tells how far it is, even on failure. */
-    private Optional<Duration> advance(StatefulSet set, List<Pod> owned)
+    private Optional<Duration> advance(StatefulSet set, List<Pod> owned, boolean caughtUp)
             throws InterruptedException {
         Workload<StatefulSet> workload = workload(set, owned);
         Versions versions = history.record(workload);
@@ -169,7 +170,9 @@ public final class StatefulSetLoop {
                         owned,
                         caches.claims(set, owned));
         var plan = StatefulSetPlan.of(state, term.clock().instant());
-        if (!plan.isEmpty() && !earlier.shown(set, set.getSpec().getSelector(), owned)) {
+        if (!plan.isEmpty()
+                && !caughtUp
+                && !earlier.shown(set, set.getSpec().getSelector(), owned)) {
             return Optional.of(OwnerWrites.CACHE_WAIT);
         }
         Map<String, Pod> podsByName = new TreeMap<>();

@@ -69,7 +69,7 @@ final class EarlierTermsTest {
     }
 
     private boolean shown(EarlierTerms<ReplicaSet> earlier) throws InterruptedException {
-        return earlier.shown(web, web.getSpec().getSelector(), pods.list());
+        return earlier.caughtUp() || earlier.shown(web, web.getSpec().getSelector(), pods.list());
     }
 
     @Test
@@ -118,5 +118,28 @@ final class EarlierTermsTest {
 
         assertTrue(shown(earlier));
         assertEquals(calls, server.calls().size());
+    }
+
+    @Test
+    void podsThatWereReadBeforeTheCachesCaughtUpAreNotTrusted() throws InterruptedException {
+        look();
+        Pod _ = pod("web-1");
+        var earlier = takeOver();
+        assertFalse(earlier.caughtUp());
+        var stale = pods.list();
+        server.add(
+                new ReplicaSetBuilder()
+                        .withNewMetadata()
+                        .withNamespace("shop")
+                        .withName("other")
+                        .endMetadata()
+                        .build());
+        Pod _ = pod("of-the-new-term");
+        look();
+        sets.catchUp();
+        pods.catchUp();
+
+        assertTrue(earlier.caughtUp());
+        assertFalse(earlier.shown(web, web.getSpec().getSelector(), stale));
     }
 }
