@@ -68,10 +68,20 @@ tuning() {
       -XX:GCTimeRatio=4 -XX:MaxHeapFreeRatio=50 -XX:TrimNativeHeapInterval=30000
       -XX:MaxMetaspaceSize=192m -XX:ReservedCodeCacheSize=96m -Xss512k
       -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500
+      # Leave the interpreter soon: C1 inlines little too, and a long compile queue does not raise its thresholds.
+      -XX:C1MaxInlineLevel=3 -XX:C1MaxInlineSize=20 -XX:Tier3LoadFeedback=1000
+      # C2 waits for 4,096 calls or 131,072 iterations of a trained method, so it takes less CPU from a start.
+      -XX:Tier2InvokeNotifyFreqLog=12 -XX:Tier2BackedgeNotifyFreqLog=17
+      # By default, methods that were rare in the AOT training need 100 to 250 times as many calls to be compiled.
+      -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=10
+      # Keep the machine code of what has not run for a while, or each burst of work begins cold.
+      -XX:NmethodSweepActivity=0
+      # Netty's leak detection takes stack traces, and its wrappers make calls on buffers polymorphic.
+      -Dio.netty.leakDetection.level=disabled
       # Only code that C2 has compiled uses the processor's AES instructions, and Raft's TLS needs them at once.
+      # The compile queue is matched against these for each task, which is slow with a wildcard in a class name.
       -XX:CompileCommand=quiet
-      '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.005'
-      '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.005') ;;
+      '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.'{GCTR,GHASH,GaloisCounterMode,CounterMode}'::*,0.005') ;;
     # An agent runs on every node, so resident memory counts most: a small young generation, a heap that
     # shrinks after a full collection, machine code only for what is hot, one Netty arena of small chunks,
     # and freed native memory returned.
@@ -84,8 +94,10 @@ tuning() {
       -Dio.netty.allocator.numHeapArenas=0 -Dio.netty.allocator.maxOrder=5
       -Dio.grpc.netty.useCustomAllocator=false -Dio.netty.jfr.enabled=false) ;;
     hollow-nodes | chaos) common+=(-Xms16m "-Xmx${TRIREME_HEAP_MAX:-512m}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
-    # These generate RSA keys, which takes seconds without C2.
-    up | init | pki) common+=(-Xms8m -Xmx128m -XX:+UseSerialGC -XX:MaxInlineLevel=2) ;;
+    # These generate RSA keys, which takes seconds without C2. Nothing else in them repays it.
+    up | init | pki) common+=(-Xms8m -Xmx128m -XX:+UseSerialGC -XX:MaxInlineLevel=2
+      -XX:Tier4InvocationThreshold=500000 -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000
+      -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,java.math.BigInteger::*ontgomery*,0.001') ;;
     *) common+=(-Xms8m -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
   esac
   # Whatever is wanted besides; the last of two that contradict each other counts.
