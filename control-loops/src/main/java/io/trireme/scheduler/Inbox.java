@@ -28,7 +28,7 @@ final class Inbox {
     private final Map<Key, ClusterEvent<?>> changes = new LinkedHashMap<>();
     private final List<Runnable> tasks = new ArrayList<>();
 
-    /** {@code notify} would wake a virtual thread by way of another thread. */
+    /** A semaphore, because {@code notify} costs a virtual thread an extra context switch. */
     private final Semaphore arrivals = new Semaphore(0);
 
     /**

@@ -55,8 +55,8 @@ final class DeltaQueue<T extends HasMetadata> {
     private boolean closed;
 
     /**
-     * Has a permit while dirty or closed. {@code notify} would wake a virtual thread by way of
-     * another thread.
+     * Has a permit while dirty or closed. A semaphore, because {@code notify} costs a virtual
+     * thread an extra context switch.
      */
     private final Semaphore ready = new Semaphore(0);
 

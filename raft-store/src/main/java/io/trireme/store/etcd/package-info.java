@@ -10,8 +10,9 @@
  * io.trireme.store.etcd.Access} authorizes calls, and the store authorizes writes. Passwords and
  * tokens never leave this package.
  *
- * <p>Each call blocks its own virtual thread. Each watch has a virtual thread that exits with its
- * stream. Nothing is sent to a client that is not reading.
+ * <p>Each call blocks its own virtual thread; {@link io.trireme.store.etcd.KvCallDispatch} names
+ * what runs on the event loop. Each watch has a virtual thread that exits with its stream. Nothing
+ * is sent to a client that is not reading.
  *
  * <p>Visible differences from etcd: renewing a lease needs a quorum; a large batch of changes
  * arrives as several responses, each with whole revisions; a snapshot is a backup in Trireme's

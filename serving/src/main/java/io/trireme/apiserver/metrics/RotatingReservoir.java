@@ -12,9 +12,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * A uniform sample of the window of the latest value and the one before it. Dropwizard's decaying
- * reservoirs insert into a skip list, which is too slow for the dozen timers that each Raft log
- * entry passes.
+ * A uniform sample of the current and the previous two-minute window. Only an update begins a new
+ * window. Dropwizard's decaying reservoirs insert into a skip list, which is too slow for the dozen
+ * timers that each Raft log entry passes.
  */
 final class RotatingReservoir implements Reservoir {
     static final Duration WINDOW = Duration.ofMinutes(2);

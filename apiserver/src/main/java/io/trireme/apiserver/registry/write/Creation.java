@@ -185,7 +185,7 @@ public final class Creation {
         String name = ObjectMeta.name(wanted);
         var key = resource.key(context.namespace(), name);
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-            // A copy: what the effects choose for it may be taken when it is written.
+            // Effects modify the object, so each attempt needs its own copy.
             var object = resource.effects().equals(Effects.NONE) ? wanted : wanted.deepCopy();
             var charge = quotas.charge(context, object, Optional.empty(), attempt > 0);
             var attached =

@@ -17,9 +17,7 @@ final class CommitDelay {
     /** An entry that took seconds says nothing about the next. */
     private static final long NANOS_MAX = MILLISECONDS.toNanos(10);
 
-    /**
-     * Each writer after the first adds one such part of the last round's duration, up to all of it.
-     */
+    /** Each writer after the first adds a quarter of the last round's duration, up to all of it. */
     private static final int PARTS = 4;
 
     private final Condition allBack;
