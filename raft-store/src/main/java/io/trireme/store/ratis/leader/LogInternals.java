@@ -4,14 +4,15 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.util.AwaitToRun;
 
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.InvocationTargetException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The two steps with which Ratis 3.3.0 discards its log after it has installed a snapshot, called
- * by reflection. Its public purge never reaches the open segment or the most recent entries.
+ * Private parts of Ratis 3.3.0's log, used by reflection. Its public purge never reaches the open
+ * segment or the most recent entries, and its close can deadlock.
  */
 public final class LogInternals {
     private LogInternals() {}
@@ -31,6 +32,14 @@ public final class LogInternals {
     /** Deletes the closed segments that end at or before an index, which a snapshot must cover. */
     public static CompletableFuture<?> purge(RaftLog log, long index) {
         return (CompletableFuture<?>) call(log, "purgeImpl", long.class, index);
+    }
+
+    /**
+     * Stops the thread that evicts cached segments. Closing the log would join it under the log's
+     * write lock, which that thread may be waiting for.
+     */
+    public static void stopCacheEviction(RaftLog log) {
+        ((AwaitToRun) field(log, "cacheEviction")).close();
     }
 
     private static Object field(RaftLog log, String name) {
