@@ -44,7 +44,9 @@
     <!-- JVMs that a module's integration tests run in, side by side; those that mostly wait have more. -->
     <it.forks>1</it.forks>
     <!-- The last: keys in memory need no 10,000 rounds of encryption; as in the script trireme. -->
-    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -Dkeystore.pkcs12.keyPbeIterationCount=1</test.jvm.args>
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -Dkeystore.pkcs12.keyPbeIterationCount=1 ${test.hang.args}</test.jvm.args>
+    <!-- A clean-up that hangs is interrupted, and every timeout prints all threads. -->
+    <test.hang.args>-Djunit.jupiter.execution.timeout.aftereach.method.default=10m -Djunit.jupiter.execution.timeout.afterall.method.default=10m -Djunit.jupiter.execution.timeout.threaddump.enabled=true</test.hang.args>
     <!-- -Dquick: no formatter and no Error Prone, for the inner loop only. -->
     <error-prone.arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -Xep:EqualsGetClass:OFF</error-prone.arg>
     <format.skip>false</format.skip>
