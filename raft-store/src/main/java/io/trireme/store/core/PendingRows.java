@@ -117,7 +117,7 @@ public final class PendingRows implements RowView {
     public RowCursor scan(Bytes from, Bytes to) {
         var range = new Range(from, to);
         if (emptyInBase.contains(range)) {
-            return new MergedCursor(null, changes.subMap(from, to));
+            return new MergedCursor(RowCursor.EMPTY, changes.subMap(from, to));
         }
         var cursor = new MergedCursor(base.scan(from, to), changes.subMap(from, to));
         if (!cursor.baseReady && emptyInBase.size() < EMPTY_RANGES_MAX) {
@@ -131,7 +131,7 @@ public final class PendingRows implements RowView {
 
     /** Both sides in row order; at an equal row the change hides the base. */
     private static final class MergedCursor implements RowCursor {
-        /** Null if the base has no rows in the range. */
+
         private final RowCursor base;
 
         private final Iterator<Map.Entry<Bytes, Optional<Bytes>>> changes;
@@ -143,7 +143,7 @@ public final class PendingRows implements RowView {
         MergedCursor(RowCursor base, SortedMap<Bytes, Optional<Bytes>> changes) {
             this.base = base;
             this.changes = changes.entrySet().iterator();
-            this.baseReady = base != null && base.next();
+            this.baseReady = base.next();
             stepChange();
         }
 
@@ -194,9 +194,7 @@ public final class PendingRows implements RowView {
 
         @Override
         public void close() {
-            if (base != null) {
-                base.close();
-            }
+            base.close();
         }
     }
 }

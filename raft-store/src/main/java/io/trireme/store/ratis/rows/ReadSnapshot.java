@@ -1,88 +1,62 @@
 package io.trireme.store.ratis.rows;
 
+import io.trireme.store.Bytes;
+import io.trireme.store.core.RowCursor;
+
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 
-/**
- * The moment of the rows that readers see: this one, or, while an entry is written in parts, the
- * one before it.
- */
+/** A RocksDB snapshot that readers share. The last {@link #release} frees it. */
 final class ReadSnapshot {
-    /** Taken alone while the moment is held or let go, so that nobody sees the first part. */
-    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+    private final RocksDB db;
+    private final RowCache cache;
+    private final long version;
+    private final Snapshot snapshot;
+    private final ReadOptions readOptions;
+    private final AtomicInteger references = new AtomicInteger(1);
 
-    private Moment held;
-
-    /** What the rows were at a moment, for all who read it; goes with the last of them. */
-    static final class Moment {
-        private final RocksDB source;
-        private final Snapshot snapshot;
-        private final AtomicInteger readers = new AtomicInteger(1);
-
-        private Moment(RocksDB source) {
-            this.source = source;
-            this.snapshot = source.getSnapshot();
-        }
-
-        RocksDB source() {
-            return source;
-        }
-
-        Snapshot snapshot() {
-            return snapshot;
-        }
-
-        private Moment share() {
-            readers.incrementAndGet();
-            return this;
-        }
-
-        /** To be called once by each reader. */
-        void release() {
-            if (readers.decrementAndGet() == 0) {
-                source.releaseSnapshot(snapshot);
-            }
-        }
+    /** No write may be in progress, so that the cache's version is that of the snapshot. */
+    ReadSnapshot(RocksDB db, RowCache cache) {
+        this.db = db;
+        this.cache = cache;
+        this.version = cache.version();
+        this.snapshot = db.getSnapshot();
+        this.readOptions = new ReadOptions().setSnapshot(snapshot);
     }
 
-    /** The moment to read; the caller releases it. */
-    Moment get(RocksDB source) {
-        lock.readLock().lock();
+    Optional<Bytes> find(Bytes row) {
+        return cache.find(row, version, this::read);
+    }
+
+    private Optional<Bytes> read(Bytes row) {
         try {
-            return held == null ? new Moment(source) : held.share();
-        } finally {
-            lock.readLock().unlock();
+            return Optional.ofNullable(db.get(readOptions, row.array())).map(Bytes::wrap);
+        } catch (RocksDBException e) {
+            throw RocksRows.fault("read", e);
         }
     }
 
-    /** This moment, whatever others see; the caller releases it. */
-    static Moment newest(RocksDB source) {
-        return new Moment(source);
+    RowCursor scan(Bytes from, Bytes to) {
+        return cache.isKnownEmpty(from, to, version)
+                ? RowCursor.EMPTY
+                : new RocksCursor(
+                        db, snapshot, from, to, () -> cache.foundEmpty(from, to, version));
     }
 
-    /** From now on all see the rows as they are now. */
-    void hold(RocksDB source) {
-        lock.writeLock().lock();
-        try {
-            held = new Moment(source);
-        } finally {
-            lock.writeLock().unlock();
-        }
+    /** Adds a reference, unless the snapshot is already freed. */
+    boolean tryRetain() {
+        return references.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
 
-    /** From now on all see what is there; may be called when nothing is held. */
-    void letGo() {
-        lock.writeLock().lock();
-        try {
-            if (held != null) {
-                held.release();
-                held = null;
-            }
-        } finally {
-            lock.writeLock().unlock();
+    void release() {
+        if (references.decrementAndGet() == 0) {
+            readOptions.close();
+            db.releaseSnapshot(snapshot);
         }
     }
 }

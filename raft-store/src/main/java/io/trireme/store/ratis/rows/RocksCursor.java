@@ -4,9 +4,11 @@ import io.trireme.store.Bytes;
 import io.trireme.store.core.RowCursor;
 
 import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
 
 import java.util.Arrays;
 
@@ -16,18 +18,23 @@ final class RocksCursor implements RowCursor {
     private final ReadOptions readOptions;
     private final RocksIterator iterator;
     private final Bytes from;
+    private final Runnable onEmpty;
     private boolean started;
 
-    RocksCursor(ReadSnapshot.Moment moment, Bytes from, Bytes to) {
+    /**
+     * @param onEmpty runs if the range turns out to have no rows
+     */
+    RocksCursor(RocksDB db, Snapshot snapshot, Bytes from, Bytes to, Runnable onEmpty) {
+        this.onEmpty = onEmpty;
         this.from = from;
         this.upper = new Slice(to.array());
-        this.readOptions =
-                new ReadOptions().setSnapshot(moment.snapshot()).setIterateUpperBound(upper);
-        this.iterator = moment.source().newIterator(readOptions);
+        this.readOptions = new ReadOptions().setSnapshot(snapshot).setIterateUpperBound(upper);
+        this.iterator = db.newIterator(readOptions);
     }
 
     @Override
     public boolean next() {
+        boolean first = !started;
         if (started) {
             iterator.next();
         } else {
@@ -41,6 +48,9 @@ final class RocksCursor implements RowCursor {
             iterator.status();
         } catch (RocksDBException e) {
             throw RocksRows.fault("scan", e);
+        }
+        if (first) {
+            onEmpty.run();
         }
         return false;
     }

@@ -44,14 +44,7 @@ final class RocksOptions implements AutoCloseable {
 
     private static final double DELETIONS_RATIO = 0.5;
 
-    /**
-     * For rows that are read often and rarely written, such as the Namespace that each create
-     * compares.
-     */
-    private static final long ROW_CACHE_BYTES = 4 << 20;
-
     private final LRUCache cache;
-    private final LRUCache rowCache = new LRUCache(ROW_CACHE_BYTES);
     private final BloomFilter filter = new BloomFilter(FILTER_BITS_PER_KEY);
     private final TablePropertiesCollectorFactory deletions =
             TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
@@ -67,7 +60,6 @@ final class RocksOptions implements AutoCloseable {
                 .setMaxOpenFiles(OPEN_FILES_MAX)
                 .setMaxBackgroundJobs(2)
                 .setRateLimiter(rate)
-                .setRowCache(rowCache)
                 .setBytesPerSync(SYNC_BYTES)
                 .setStrictBytesPerSync(true)
                 .setWriteBufferSize(limits.writeBufferBytes())
@@ -109,6 +101,5 @@ final class RocksOptions implements AutoCloseable {
         deletions.close();
         filter.close();
         cache.close();
-        rowCache.close();
     }
 }

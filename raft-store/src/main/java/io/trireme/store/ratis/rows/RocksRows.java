@@ -14,8 +14,6 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +21,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -48,9 +45,7 @@ public final class RocksRows implements Rows, AutoCloseable {
 
     private final Path folder;
     private final RocksOptions options;
-    private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
-    private final ReadSnapshot visible = new ReadSnapshot();
 
     /**
      * Held while parts of an entry are written, and by who needs whole ones; after {@link #lock}.
@@ -61,6 +56,7 @@ public final class RocksRows implements Rows, AutoCloseable {
     private boolean torn;
 
     private RocksDB db;
+    private VisibleRows visible;
 
     private final FileRewrite rewrite = new FileRewrite();
 
@@ -80,14 +76,14 @@ public final class RocksRows implements Rows, AutoCloseable {
         var rows = new RocksRows(folder, limits);
         try {
             Files.createDirectories(folder);
-            rows.db = RocksDB.open(rows.options.get(), folder.toString());
+            rows.use(RocksDB.open(rows.options.get(), folder.toString()));
             rows.throwAwayUnfinished();
             return rows;
         } catch (IOException e) {
-            rows.closeOptions();
+            rows.options.close();
             throw new UncheckedIOException(e);
         } catch (RocksDBException e) {
-            rows.closeOptions();
+            rows.options.close();
             throw rows.unusable(e);
         }
     }
@@ -143,13 +139,13 @@ public final class RocksRows implements Rows, AutoCloseable {
     /** Holds the shared lock, and so belongs to the thread that opened it. */
     @Override
     public RowView view() {
-        return view(visible::get);
+        return view(VisibleRows::retain);
     }
 
-    private RowView view(Function<RocksDB, ReadSnapshot.Moment> moment) {
+    private RowView view(Function<VisibleRows, ReadSnapshot> snapshot) {
         lock.readLock().lock();
         try {
-            return new RocksView(moment.apply(requireOpen()), lock.readLock()::unlock);
+            return new RocksView(snapshot.apply(visible()), lock.readLock()::unlock);
         } catch (RuntimeException e) {
             lock.readLock().unlock();
             throw e;
@@ -159,16 +155,8 @@ public final class RocksRows implements Rows, AutoCloseable {
     @Override
     public void write(PendingRows changes) {
         lock.readLock().lock();
-        try (var batch = new WriteBatch()) {
-            for (Map.Entry<Bytes, Optional<Bytes>> change : changes.changes().entrySet()) {
-                byte[] row = change.getKey().array();
-                if (change.getValue().isPresent()) {
-                    batch.put(row, change.getValue().get().array());
-                } else {
-                    batch.delete(row);
-                }
-            }
-            requireOpen().write(writeOptions, batch);
+        try {
+            visible().write(changes);
         } catch (RocksDBException e) {
             throw fault("write", e);
         } finally {
@@ -183,7 +171,7 @@ public final class RocksRows implements Rows, AutoCloseable {
     void beginParts() {
         whole.lock();
         try {
-            visible.hold(requireOpen());
+            visible().freeze();
         } catch (RuntimeException e) {
             whole.unlock();
             throw e;
@@ -194,14 +182,14 @@ public final class RocksRows implements Rows, AutoCloseable {
     RowView writePart(PendingRows part) {
         part.put(UNFINISHED, Bytes.EMPTY);
         write(part);
-        return view(ReadSnapshot::newest);
+        return view(VisibleRows::newest);
     }
 
     /** Writes the last part; all see the whole entry from now on. */
     void endParts(PendingRows last) {
         last.delete(UNFINISHED);
         write(last);
-        visible.letGo();
+        visible.unfreeze();
         whole.unlock();
     }
 
@@ -283,15 +271,14 @@ public final class RocksRows implements Rows, AutoCloseable {
     public void replace(Path fresh) {
         lockExclusively();
         try {
-            requireOpen().close();
-            db = null;
+            closeDatabase();
             Path old = folder.resolveSibling(folder.getFileName() + ".old");
             DataFolder.deleteTree(old);
             Files.move(folder, old);
             Files.move(fresh, folder);
             DataFolder.sync(folder.getParent());
             DataFolder.deleteTree(old);
-            db = openChecked();
+            use(openChecked());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot replace " + folder, e);
         } finally {
@@ -319,19 +306,28 @@ public final class RocksRows implements Rows, AutoCloseable {
         lockExclusively();
         try {
             if (db != null) {
-                visible.letGo();
-                db.close();
-                db = null;
-                closeOptions();
+                closeDatabase();
+                options.close();
             }
         } finally {
             lock.writeLock().unlock();
         }
     }
 
-    private void closeOptions() {
-        options.close();
-        writeOptions.close();
+    private void use(RocksDB opened) {
+        db = opened;
+        visible = new VisibleRows(opened);
+    }
+
+    private void closeDatabase() {
+        visible().close();
+        db.close();
+        db = null;
+    }
+
+    private VisibleRows visible() {
+        requireOpen();
+        return visible;
     }
 
     private RocksDB requireOpen() {
