@@ -88,6 +88,19 @@ public final class EntryCodec {
         return entry;
     }
 
+    /**
+     * Returns the number of commands of an encoded entry.
+     *
+     * @param entry its first {@link #ENTRY_OVERHEAD_BYTES} are enough
+     */
+    public static int commandCount(Bytes entry) {
+        var in = new ByteReader(entry);
+        requireFormat(in);
+        var _ = readUuid(in);
+        var _ = in.readLong();
+        return Math.toIntExact(in.readSize());
+    }
+
     /** An upper bound of what a command takes in an entry. */
     public static long sizeBytes(Command command) {
         return switch (command) {

@@ -15,10 +15,12 @@ import java.util.function.IntSupplier;
  */
 final class CommitDelay {
     /** An entry that took seconds says nothing about the next. */
-    private static final long NANOS_MAX = MILLISECONDS.toNanos(10);
+    private static final long NANOS_MAX = MILLISECONDS.toNanos(20);
 
-    /** Each writer after the first adds a quarter of the last round's duration, up to all of it. */
-    private static final int PARTS = 4;
+    /** Each write after the first adds an eighth of the last round's duration. */
+    private static final int PARTS = 8;
+
+    private static final int ROUNDS_MAX = 2;
 
     private final Condition allBack;
     private final IntSupplier waiting;
@@ -50,16 +52,17 @@ final class CommitDelay {
      * Waits until as many more wait as were answered, or the time is over. One thread at a time may
      * do so.
      *
-     * @param answered how many the last group held; who was alone is not waited for
+     * @param answered how many proposals the last group held
+     * @param writes how many writes those held; a single write is not waited for
      * @param tookNanos how long it took
      */
-    void await(int answered, long tookNanos) {
-        if (answered < 2) {
+    void await(int answered, int writes, long tookNanos) {
+        if (writes < 2) {
             return;
         }
         expected = waiting.getAsInt() + answered;
         try {
-            long left = limitNanos(answered, tookNanos);
+            long left = limitNanos(writes, tookNanos);
             while (waiting.getAsInt() < expected && left > 0) {
                 left = allBack.awaitNanos(left);
             }
@@ -73,7 +76,7 @@ final class CommitDelay {
     /**
      * A few writers wait little. Many gain more from sharing an entry than they lose by waiting.
      */
-    long limitNanos(int answered, long tookNanos) {
-        return Math.min(tookNanos / PARTS * Math.min(answered - 1, PARTS), nanosMax);
+    long limitNanos(int writes, long tookNanos) {
+        return Math.min(tookNanos / PARTS * Math.min(writes - 1, ROUNDS_MAX * PARTS), nanosMax);
     }
 }

@@ -61,6 +61,13 @@ public final class GroupCommit {
         int sizeBytes() {
             return request.getMessage().size() + EntryCodec.GROUP_OVERHEAD_BYTES;
         }
+
+        int commandCount() {
+            var entry = request.getMessage().getContent();
+            var header =
+                    entry.substring(0, Math.min(entry.size(), EntryCodec.ENTRY_OVERHEAD_BYTES));
+            return EntryCodec.commandCount(Bytes.wrap(header.toByteArray()));
+        }
     }
 
     /**
@@ -212,7 +219,8 @@ public final class GroupCommit {
                 Deadlines.limit(ask(server, sent), limitNanos(sizeBytes))
                         .whenComplete(
                                 (reply, failure) -> {
-                                    sendNext(server, sent.size(), begun);
+                                    boolean committed = failure == null && reply.isSuccess();
+                                    sendNext(server, committed ? sent : List.of(), begun);
                                     answer(server, sent, reply, failure);
                                 });
     }
@@ -221,24 +229,25 @@ public final class GroupCommit {
         return AttemptLimit.nanos(MILLISECONDS.toNanos(limitMillis), sizeBytes);
     }
 
-    private void sendNext(RaftServer server, int answered, long begunNanos) {
+    private void sendNext(RaftServer server, List<Proposal> committed, long begunNanos) {
         lock.lock();
         try {
-            if (answered == 1 && waiting.isEmpty()) {
+            if (committed.size() <= 1 && waiting.isEmpty()) {
                 inFlight--;
                 return;
             }
         } finally {
             lock.unlock();
         }
-        sender.execute(() -> send(server, next(server, answered, begunNanos)));
+        sender.execute(() -> send(server, next(server, committed, begunNanos)));
     }
 
-    private List<Proposal> next(RaftServer server, int answered, long begunNanos) {
+    private List<Proposal> next(RaftServer server, List<Proposal> committed, long begunNanos) {
+        int writes = committed.stream().mapToInt(Proposal::commandCount).sum();
         lock.lock();
         try {
             if (inFlightMax == 1) {
-                delay.await(answered, nanoTime.getAsLong() - begunNanos);
+                delay.await(committed.size(), writes, nanoTime.getAsLong() - begunNanos);
             }
             inFlight--;
             return take(server);

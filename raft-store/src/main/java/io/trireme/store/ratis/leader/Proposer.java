@@ -208,7 +208,8 @@ public final class Proposer implements AutoCloseable {
         lock.lock();
         try {
             if (limits.entriesInFlightMax() == 1) {
-                delay.await(batch.calls().size(), System.nanoTime() - begunNanos);
+                int calls = batch.calls().size();
+                delay.await(calls, calls, System.nanoTime() - begunNanos);
             }
             inFlight.remove(batch.entry().sequence());
             if (sessionOver && client.equals(batch.entry().client())) {

@@ -20,7 +20,7 @@ class CommitDelayTest {
     private int awaitAfter(int answered, long tookNanos) {
         lock.lock();
         try {
-            delay.await(answered, tookNanos);
+            delay.await(answered, answered, tookNanos);
             return waiting;
         } finally {
             lock.unlock();
@@ -60,19 +60,31 @@ class CommitDelayTest {
     }
 
     @Test
-    void whoDoesNotComeBackHoldsUpTheOthersForAQuarterOfTheTimeThatTheLastTook() {
+    void whoDoesNotComeBackHoldsUpTheOthersForAnEighthOfTheTimeThatTheLastTook() {
         long begun = System.nanoTime();
-        assertEquals(0, awaitAfter(2, MILLISECONDS.toNanos(40)));
+        assertEquals(0, awaitAfter(2, MILLISECONDS.toNanos(80)));
         assertTrue(System.nanoTime() - begun >= MILLISECONDS.toNanos(10));
     }
 
     @Test
-    void theLimitGrowsWithTheWritersUpToOneRoundOrTenMilliseconds() {
+    void theLimitGrowsWithTheWritersUpToTwoRoundsOrTwentyMilliseconds() {
         var bounded = new CommitDelay(lock, () -> 0);
 
-        assertEquals(1_000, bounded.limitNanos(2, 4_000));
-        assertEquals(2_000, bounded.limitNanos(3, 4_000));
-        assertEquals(4_000, bounded.limitNanos(500, 4_000));
-        assertEquals(MILLISECONDS.toNanos(10), bounded.limitNanos(500, HOURS.toNanos(1)));
+        assertEquals(500, bounded.limitNanos(2, 4_000));
+        assertEquals(1_000, bounded.limitNanos(3, 4_000));
+        assertEquals(8_000, bounded.limitNanos(500, 4_000));
+        assertEquals(MILLISECONDS.toNanos(20), bounded.limitNanos(500, HOURS.toNanos(1)));
+    }
+
+    @Test
+    void oneProposalOfManyWritesIsWaitedFor() {
+        lock.lock();
+        try {
+            Thread.ofVirtual().start(this::join);
+            delay.await(1, 20, HOURS.toNanos(4));
+            assertEquals(1, waiting);
+        } finally {
+            lock.unlock();
+        }
     }
 }
