@@ -1,7 +1,6 @@
 package io.trireme.store.ratis.leader;
 
 import static java.util.Comparator.comparingLong;
-import static java.util.stream.Collectors.toCollection;
 
 import io.trireme.store.Bytes;
 import io.trireme.store.core.ByteReader;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * What a member says of its part in the group at one moment.
@@ -56,18 +54,19 @@ public record ReadIndexResponse(
     }
 
     private static List<Set<String>> voters(RaftConfiguration members) {
-        return Stream.of(
-                        members.getCurrentPeers(RaftPeerRole.FOLLOWER),
-                        members.getPreviousPeers(RaftPeerRole.FOLLOWER))
-                .filter(peers -> !peers.isEmpty())
-                .map(ReadIndexResponse::ids)
-                .toList();
+        Set<String> current = ids(members.getCurrentPeers(RaftPeerRole.FOLLOWER));
+        Set<String> previous = ids(members.getPreviousPeers(RaftPeerRole.FOLLOWER));
+        var voters = new ArrayList<>(List.of(current, previous));
+        voters.removeIf(Set::isEmpty);
+        return voters;
     }
 
     private static Set<String> ids(Collection<RaftPeer> peers) {
-        return peers.stream()
-                .map(peer -> peer.getId().toString())
-                .collect(toCollection(TreeSet::new));
+        var ids = new TreeSet<String>();
+        for (RaftPeer peer : peers) {
+            ids.add(peer.getId().toString());
+        }
+        return ids;
     }
 
     /**
