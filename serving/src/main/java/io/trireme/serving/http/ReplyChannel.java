@@ -36,6 +36,9 @@ final class ReplyChannel {
     /** Larger writes are cut, so that a slow client still shows progress. */
     static final int SLICE_MAX = 32 * 1024;
 
+    /** The same in bulk: the TLS handler copies each record that spans two slices. */
+    private static final int BULK_SLICE_MAX = 96 * 1024;
+
     private final Channel channel;
     private final Duration stallMax;
 
@@ -73,11 +76,16 @@ final class ReplyChannel {
 
     /** Sends bytes of the body out of a buffer that is used again. */
     void copyBody(byte[] buffer, int offset, int length) throws IOException {
-        for (int at = offset; at < offset + length; at += SLICE_MAX) {
-            int size = Math.min(SLICE_MAX, offset + length - at);
+        int sliceMax = sliceMax();
+        for (int at = offset; at < offset + length; at += sliceMax) {
+            int size = Math.min(sliceMax, offset + length - at);
             reserve(size);
             writeBody(channel.alloc().buffer(size).writeBytes(buffer, at, size), size);
         }
+    }
+
+    private synchronized int sliceMax() {
+        return bulk ? BULK_SLICE_MAX : SLICE_MAX;
     }
 
     private void writeBody(ByteBuf slice, int size) {
