@@ -1,5 +1,7 @@
 package io.trireme.apiserver;
 
+import static java.util.stream.Collectors.toUnmodifiableMap;
+
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 
@@ -10,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The media types a client accepts, the most wanted first; of those wanted alike the precise ones,
@@ -22,6 +25,15 @@ public final class AcceptHeader {
     /** Of a client that says nothing. */
     private static final AcceptHeader ALL =
             new AcceptHeader(List.of(new MediaRange(ANYTHING, Map.of(), 1)));
+
+    /** What client libraries send with nearly every request, parsed once. */
+    private static final Map<String, AcceptHeader> COMMON =
+            Stream.of(
+                            "application/json",
+                            "application/json, */*",
+                            "application/vnd.kubernetes.protobuf, */*",
+                            "application/vnd.kubernetes.protobuf,application/json")
+                    .collect(toUnmodifiableMap(text -> text, AcceptHeader::parseAll));
 
     private final List<MediaRange> ranges;
 
@@ -59,6 +71,11 @@ public final class AcceptHeader {
         if (sent.isBlank()) {
             return ALL;
         }
+        AcceptHeader common = COMMON.get(sent);
+        return common != null ? common : parseAll(sent);
+    }
+
+    private static AcceptHeader parseAll(String sent) {
         var ranges = new ArrayList<MediaRange>();
         for (String one : sent.split(",", -1)) {
             parse(one).ifPresent(ranges::add);
