@@ -10,11 +10,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -86,7 +86,7 @@ record Comparison(FieldSet added, FieldSet modified, FieldSet removed) {
             if (left.isEmpty() || right.isEmpty()) {
                 return left.isEmpty() ? right : left;
             }
-            var all = new TreeSet<>(left);
+            var all = new LinkedHashSet<>(left);
             all.addAll(right);
             return all;
         }
@@ -144,9 +144,9 @@ record Comparison(FieldSet added, FieldSet modified, FieldSet removed) {
 
         private static Map<String, JsonNode> fields(JsonNode value, Optional<Schema> schema) {
             if (value == null || value.isNull()) {
-                return new TreeMap<>();
+                return Map.of();
             }
-            var fields = new TreeMap<>(schema.map(UnsetFields::of).orElse(UnsetFields.NONE));
+            var fields = new LinkedHashMap<>(schema.map(UnsetFields::of).orElse(UnsetFields.NONE));
             for (var field : value.properties()) {
                 fields.put(field.getKey(), field.getValue());
             }

@@ -51,8 +51,11 @@ final class FieldSet {
     }
 
     private ObjectNode toJson(ObjectNode into) {
-        var all = new TreeSet<>(members);
-        all.addAll(children.keySet());
+        var all = members;
+        if (!members.containsAll(children.keySet())) {
+            all = new TreeSet<>(members);
+            all.addAll(children.keySet());
+        }
         for (var element : all) {
             var below = into.putObject(element.wire());
             var child = children.get(element);

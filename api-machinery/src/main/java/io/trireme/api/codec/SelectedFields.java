@@ -7,6 +7,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,7 +40,7 @@ public final class SelectedFields {
                                         Collectors.mapping(
                                                 path -> path.subList(1, path.size()),
                                                 Collectors.toList())));
-        var inside = new TreeMap<String, SelectedFields>();
+        var inside = new HashMap<String, SelectedFields>();
         below.forEach((name, rest) -> inside.put(name, of(rest)));
         return new SelectedFields(inside);
     }
