@@ -96,7 +96,7 @@ public final class SchedulerCore {
             case Pod pod when deleted || PodStates.finished(pod) -> removePod(ObjectKey.of(pod));
             case Pod pod when !PodStates.node(pod).isEmpty() -> putBoundPod(PodInfo.of(pod));
             case Pod pod when PodStates.terminating(pod) -> removePod(ObjectKey.of(pod));
-            case Pod pod -> putPendingPod(PodInfo.of(pod));
+            case Pod pod -> putPendingPod(pod);
             case Node node ->
                     (deleted ? cache.removeNode(node.getMetadata().getName()) : cache.putNode(node))
                             .ifPresent(queue::onEvent);
@@ -117,11 +117,12 @@ public final class SchedulerCore {
         place(pod);
     }
 
-    private void putPendingPod(PodInfo pod) {
-        Framework framework = frameworks.get(pod.schedulerName());
+    private void putPendingPod(Pod pending) {
+        Framework framework = frameworks.get(PodInfo.schedulerName(pending));
         if (framework == null) {
             return;
         }
+        var pod = PodInfo.of(pending);
         String written = queue.find(pod.key()).map(PodInfo::nominatedNodeName).orElse("");
         queue.put(pod, framework);
         Assumption assumption = assumed.get(pod.key());

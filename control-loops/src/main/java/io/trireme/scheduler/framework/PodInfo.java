@@ -75,7 +75,11 @@ public record PodInfo(
     }
 
     public String schedulerName() {
-        String name = spec().getSchedulerName();
+        return schedulerName(pod);
+    }
+
+    public static String schedulerName(Pod pod) {
+        String name = pod.getSpec().getSchedulerName();
         return name == null || name.isEmpty() ? Profile.DEFAULT_NAME : name;
     }
 
