@@ -101,6 +101,14 @@ public final class NumberedObjects {
                         status -> end.ended(status != CREATED));
     }
 
+    /** As {@link #create}, but as a dry run, which stores nothing. */
+    public ClosedLoop.Call dryRun(HttpConnections connections) {
+        String body = body(Integer.MAX_VALUE);
+        return (client, end) ->
+                connections.post(
+                        client, path + "?dryRun=All", body, status -> end.ended(status != CREATED));
+    }
+
     /**
      * Creates objects on all connections until there are at least {@code count}.
      *

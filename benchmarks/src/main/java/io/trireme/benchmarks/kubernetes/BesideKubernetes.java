@@ -126,12 +126,17 @@ public final class BesideKubernetes implements AutoCloseable {
         running.remove(side).close();
     }
 
-    /** Only Trireme needs this, so it leaves out the rows that add objects. */
-    private void warmUpJit(int rounds) throws InterruptedException {
-        for (int round = 1; round <= rounds; round++) {
+    /** Only Trireme needs this, so it adds no objects. */
+    private void warmUpJit(int rounds) throws IOException, InterruptedException {
+        for (int round = 1; round <= rounds && hasTime(); round++) {
+            String label = "JIT warm-up " + round;
+            if (rows.stream().anyMatch(Row::addsObjects)) {
+                double rate = running.get(Side.TRIREME).dryRunPodCreates();
+                print(label, Side.TRIREME, "dry-run pod creates: " + Markdown.number(rate) + "/s");
+            }
             for (Row row : Row.inMeasuringOrder(rows)) {
                 if (!row.addsObjects() && hasTime()) {
-                    measure(row, Side.TRIREME, "JIT warm-up " + round, new Results());
+                    measure(row, Side.TRIREME, label, new Results());
                 }
             }
         }

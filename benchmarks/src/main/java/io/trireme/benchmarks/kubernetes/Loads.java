@@ -77,6 +77,14 @@ final class Loads implements AutoCloseable {
         }
     }
 
+    /** Runs the code of a create without adding objects, and returns the creates a second. */
+    double dryRunPodCreates() throws IOException, InterruptedException {
+        try (var connections = HttpConnections.open(controlPlane, CLIENTS)) {
+            return closedLoop(CLIENTS, Duration.ZERO, sizes.length(), pods.dryRun(connections))
+                    .value();
+        }
+    }
+
     /** Creates the ConfigMaps that the other side has more of. */
     void catchUpWith(Loads other) throws IOException, InterruptedException {
         try (var connections = HttpConnections.open(controlPlane, CLIENTS)) {
