@@ -131,9 +131,7 @@ public final class PendingRows implements RowView {
 
     /** Both sides in row order; at an equal row the change hides the base. */
     private static final class MergedCursor implements RowCursor {
-
         private final RowCursor base;
-
         private final Iterator<Map.Entry<Bytes, Optional<Bytes>>> changes;
         private boolean baseReady;
         private Map.Entry<Bytes, Optional<Bytes>> change;

@@ -19,7 +19,6 @@ import io.trireme.store.ratis.leader.DivisionStandings;
 import io.trireme.store.ratis.leader.Followers;
 import io.trireme.store.ratis.leader.LeaderChannel;
 import io.trireme.store.ratis.leader.LeaderHistory;
-import io.trireme.store.ratis.leader.LogInternals;
 import io.trireme.store.ratis.leader.OwnDivision;
 import io.trireme.store.ratis.leader.Standings;
 import io.trireme.store.ratis.membership.Admission;
@@ -296,16 +295,7 @@ final class RaftMember implements AutoCloseable {
     public void close() {
         reports.close();
         peers.close();
-        stopCacheEviction();
         Closing.logged(server);
         Closing.logged(metrics);
-    }
-
-    private void stopCacheEviction() {
-        try {
-            LogInternals.stopCacheEviction(own.get().getRaftLog());
-        } catch (IOException e) {
-            LOG.debug("the member has no open log", e);
-        }
     }
 }

@@ -15,8 +15,9 @@ import io.trireme.store.ratis.leader.LogInternals;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.AwaitToRun;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,13 +33,14 @@ final class MemberCloseIT {
     /**
      * A leader's successor starts a new segment, and so an eviction, just when that leader stops.
      */
-    @Test
-    void closesWhileACacheEvictionIsDue() throws Exception {
+    @ParameterizedTest(name = "by Ratis itself: {0}")
+    @ValueSource(booleans = {false, true})
+    void closesWhileACacheEvictionIsDue(boolean byRatis) throws Exception {
         try (var group = new TestGroup(directory, StoreLimits.DEFAULT, 1).openAll()) {
             String id = group.awaitLeader();
             RatisStore store = group.store(id);
-            var log =
-                    ((RaftMember) field(RatisStore.class, "member", store)).division().getRaftLog();
+            var division = ((RaftMember) field(RatisStore.class, "member", store)).division();
+            var log = division.getRaftLog();
             for (int segment = 0; segment < 4; segment++) {
                 store.commit(Transaction.put(Bytes.utf8("key"), Bytes.utf8("value")));
                 LogInternals.closeSegment(log);
@@ -50,7 +52,7 @@ final class MemberCloseIT {
                     (Thread)
                             ((AtomicReference<?>) field(AwaitToRun.class, "daemon", eviction))
                                     .get();
-            var close = new FutureTask<Void>(store::close, null);
+            var close = new FutureTask<Void>(byRatis ? division::close : store::close, null);
             group.forget(id);
 
             // The lock is fair, so the close gets it before the eviction.
@@ -66,6 +68,7 @@ final class MemberCloseIT {
             }
 
             close.get(LIMIT.toSeconds(), SECONDS);
+            store.close();
             assertEquals(last, group.openAll().store(id).currentRevision());
         }
     }

@@ -11,10 +11,12 @@ import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateTransition;
 import io.trireme.store.core.VersionRow;
 import io.trireme.store.ratis.config.StoreConfig;
+import io.trireme.store.ratis.files.Closing;
 import io.trireme.store.ratis.files.MemberRemovedException;
 import io.trireme.store.ratis.files.ReceivedSnapshot;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.leader.Followers;
+import io.trireme.store.ratis.leader.LogInternals;
 import io.trireme.store.ratis.leader.Replies;
 import io.trireme.store.ratis.rows.Applied;
 import io.trireme.store.ratis.rows.EntryWrite;
@@ -338,7 +340,16 @@ public final class StoreStateMachine extends BaseStateMachine {
 
     @Override
     public void close() throws IOException {
+        Closing.logged(this::stopCacheEviction);
         background.close();
         super.close();
+    }
+
+    /** Ratis closes the log right after the state machine, whatever stops the member. */
+    private void stopCacheEviction() throws IOException {
+        RaftServer server = getServer().getNow(null);
+        if (server != null) {
+            LogInternals.stopCacheEviction(server.getDivision(getGroupId()).getRaftLog());
+        }
     }
 }
