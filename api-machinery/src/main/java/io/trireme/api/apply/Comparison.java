@@ -81,7 +81,7 @@ record Comparison(FieldSet added, FieldSet modified, FieldSet removed) {
             }
         }
 
-        /** The names on either side, in order; one of them often has none. */
+        /** The names on either side; one of them often has none. */
         private static Set<String> all(Set<String> left, Set<String> right) {
             if (left.isEmpty() || right.isEmpty()) {
                 return left.isEmpty() ? right : left;

@@ -10,7 +10,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -36,7 +35,6 @@ public final class SelectedFields {
                         .collect(
                                 Collectors.groupingBy(
                                         List::getFirst,
-                                        TreeMap::new,
                                         Collectors.mapping(
                                                 path -> path.subList(1, path.size()),
                                                 Collectors.toList())));
