@@ -36,7 +36,7 @@ final class ReplyChannel {
     /** Larger writes are cut, so that a slow client still shows progress. */
     static final int SLICE_MAX = 32 * 1024;
 
-    /** The same in bulk: the TLS handler copies each record that spans two slices. */
+    /** Bulk bodies show progress less often, since TLS copies each record that spans two slices. */
     private static final int BULK_SLICE_MAX = 96 * 1024;
 
     private final Channel channel;
