@@ -95,7 +95,7 @@ public final class HttpConnections implements AutoCloseable {
         return open(controlPlane.apiServers(), controlPlane.pki(), count);
     }
 
-    private static HttpConnections open(List<URI> servers, Path pki, int count)
+    static HttpConnections open(List<URI> servers, Path pki, int count)
             throws IOException, InterruptedException {
         var files = ClusterPki.admin(pki);
         SslContext tls =

@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.trireme.benchmarks.Machine;
+import io.trireme.benchmarks.api.HttpLimits;
 import io.trireme.benchmarks.load.Arguments;
 import io.trireme.benchmarks.load.ClosedLoop;
 import io.trireme.benchmarks.load.LatencyHistogram;
@@ -26,8 +27,9 @@ import java.util.Map;
 
 /**
  * What no store on this machine can pass: how often its disk keeps an appended page, and how many
- * calls that do nothing one core answers over gRPC and TLS, in etcd's server and in Trireme's.
- * Arguments: {@code seconds=} of each (10), {@code folder=} on the disk to measure.
+ * calls that do nothing one core answers over gRPC and TLS, in etcd's server and in Trireme's. It
+ * also measures the {@link HttpLimits}. Arguments: {@code seconds=} of each (10), {@code folder=}
+ * on the disk to measure.
  */
 public final class MachineLimits {
     private static final int PAGE_BYTES = 4096;
@@ -56,6 +58,10 @@ public final class MachineLimits {
         Path parent = given.folder();
         limits.out.println("Machine: " + Machine.describe());
         RunFolder.use(parent, limits.out, places -> limits.flushes(places.folder()));
+        RunFolder.use(
+                parent,
+                limits.out,
+                places -> HttpLimits.measure(places.pki(), limits.length, limits.out));
         for (SystemUnderTest contender : SystemUnderTest.values()) {
             RunFolder.use(parent, limits.out, places -> limits.calls(contender, places));
         }
