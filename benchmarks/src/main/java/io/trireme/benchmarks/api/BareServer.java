@@ -15,6 +15,9 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -54,14 +57,16 @@ final class BareServer implements AutoCloseable {
 
     private static final String HOST = "127.0.0.1";
     private static final int EVENT_LOOPS = 2;
-    private static final int POD_BYTES = 3 << 10;
+    private static final int POD_BYTES = 3_620;
     private static final int PODS_PER_CHUNK = 40;
     private static final int LIST_CHUNKS = 5_000 / PODS_PER_CHUNK;
     private static final int EVENT_BYTES = 512;
     private static final long CLOSE_SECONDS_MAX = 5;
 
     private final MultiThreadIoEventLoopGroup loops =
-            new MultiThreadIoEventLoopGroup(EVENT_LOOPS, NioIoHandler.newFactory());
+            new MultiThreadIoEventLoopGroup(
+                    EVENT_LOOPS,
+                    Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     private final ByteBuf pods =
             direct(line("{\"resourceVersion\":\"1\"}", POD_BYTES).repeat(PODS_PER_CHUNK));
     private final Queue<String> created = new ConcurrentLinkedQueue<>();
@@ -91,7 +96,10 @@ final class BareServer implements AutoCloseable {
         Channel listener =
                 new ServerBootstrap()
                         .group(loops)
-                        .channel(NioServerSocketChannel.class)
+                        .channel(
+                                Epoll.isAvailable()
+                                        ? EpollServerSocketChannel.class
+                                        : NioServerSocketChannel.class)
                         .childHandler(initializer)
                         .bind(HOST, 0)
                         .sync()

@@ -16,8 +16,8 @@ final class BareServerTest {
     void sendsTheBytesOfOnePodAndOfFiveThousand() throws Exception {
         try (var server = new BareServer();
                 var client = HttpConnections.open(List.of(server.listen(pki)), pki, 1)) {
-            assertEquals(5_000 * 3_072, ListTimes.take(client, 0, BareServer.LIST, "*/*").bytes());
-            assertEquals(3_072, ListTimes.take(client, 0, "/pod", "*/*").bytes());
+            assertEquals(5_000 * 3_620, ListTimes.take(client, 0, BareServer.LIST, "*/*").bytes());
+            assertEquals(3_620, ListTimes.take(client, 0, "/pod", "*/*").bytes());
         }
     }
 
