@@ -121,12 +121,13 @@ final class DeletionIT {
 
     /**
      * The history of an earlier test may raise the alarm for a moment; the reports must keep it up.
+     * It clears only below 90 % of the quota, so the last report goes from 85 % past that at once.
      */
     private static void fill(String reports) throws InterruptedException {
         String group = reports.split("[/.]", -1)[2];
         String text = "r".repeat(QUOTA_BYTES / 40);
-        for (int i = 0; i < 38; i++) {
-            String report = report(group, "r" + i, text);
+        for (int i = 1; i <= 35; i++) {
+            String report = report(group, "r" + i, i < 35 ? text : text.repeat(3));
             await().pollDelay(Duration.ZERO)
                     .atMost(LIMIT)
                     .until(() -> call("POST", reports, report).success());
