@@ -7,7 +7,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.codec.http2.Http2Settings;
@@ -109,7 +108,7 @@ final class Handshake extends ApplicationProtocolNegotiationHandler {
         var exchanges = new ExchangeHandler(parts, true, connection);
         ctx.pipeline()
                 .addLast(new RequestDecoder(decoding, exchanges))
-                .addLast(new HttpResponseEncoder())
+                .addLast(new ResponseEncoder())
                 .addLast(exchanges);
     }
 
