@@ -69,14 +69,18 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             ReferenceCountUtil.release(part);
         } else {
             take(ctx, part);
+            // For HTTP/1.1 the decoder does this, after all parts of a read.
+            if (!http1 && assembly != null) {
+                awaitRest(ctx);
+            }
         }
     }
 
     /**
-     * The first byte of a request is there, or more of it; from the first one on the client has a
-     * bounded time to send the rest, so that many slow clients cannot hold the server's places.
+     * Limits the time for the rest of an incomplete request, so that slow clients cannot hold the
+     * server's connections. A request that arrived whole is running by now, and needs no timer.
      */
-    void requestArrives(ChannelHandlerContext ctx) {
+    void awaitRest(ChannelHandlerContext ctx) {
         if (readDeadline == null && running == null && !closing) {
             requestBegins();
             readDeadline =
@@ -158,7 +162,6 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
 
     private void begin(ChannelHandlerContext ctx, HttpRequest head) {
         requestBegins();
-        requestArrives(ctx);
         assembly =
                 new RequestAssembly(
                         head, http1, server.limits().bodyBytesMax(), server.bodyBudget());
@@ -214,6 +217,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
         running = reply;
         boolean started = server.exchanges().start(reply, () -> answer(ctx, request, whole, reply));
         if (!started) {
+            closing = true;
             running = null;
             arriving = null;
             requestEnded();

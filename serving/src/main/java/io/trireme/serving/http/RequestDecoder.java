@@ -30,11 +30,11 @@ final class RequestDecoder extends HttpRequestDecoder {
         context = ctx;
     }
 
-    /** Sees bytes before they are a request's head, which a slow client may never send whole. */
+    /** Also sees an incomplete head, which never reaches the handler and needs a deadline too. */
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object bytes) throws Exception {
-        exchanges.requestArrives(ctx.pipeline().context(exchanges));
         super.channelRead(ctx, bytes);
+        exchanges.awaitRest(ctx.pipeline().context(exchanges));
         if (exchanges.isBusy() && actualReadableBytes() > AHEAD_BYTES_MAX) {
             ctx.channel().config().setAutoRead(false);
         }

@@ -121,6 +121,18 @@ final class SlowClientIT {
                 wire.metrics.getGauges().get("trireme_apiserver_request_body_bytes").getValue());
     }
 
+    @Test
+    void incompleteRequestBehindAWholeOneTimesOut() throws Exception {
+        wire.serve(
+                LIMITS.toBuilder().readMax(Duration.ofMillis(300)).build(),
+                (_, target) -> target.send(ok(text(1))));
+        try (var socket = wire.socket()) {
+            write(socket, "GET / HTTP/1.1\r\nHost: a\r\n\r\nGET / HT");
+            String responses = readToEnd(socket);
+            assertTrue(responses.matches("(?s)HTTP/1.1 200 .*HTTP/1.1 408 .*"), responses);
+        }
+    }
+
     /** Bytes that trickle in do not move the deadline. */
     @Test
     void trickleDoesNotKeepAConnection() throws Exception {
