@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -46,13 +47,19 @@ final class ReplyChannel {
     private int inFlightBytes;
     private boolean bulk;
     private int unflushedBytes;
-    private boolean progress;
+    private long completedWrites;
     private boolean gone;
     private boolean draining;
     private boolean finished;
     private boolean relayed;
     private Runnable closeAction;
     private Runnable goneAction;
+
+    /**
+     * Created by a writer that is about to wait. {@code notifyAll} would reach a virtual thread
+     * only through a further thread of the JVM.
+     */
+    private CountDownLatch room;
 
     ReplyChannel(Channel channel, Duration stallMax) {
         this.channel = channel;
@@ -217,8 +224,8 @@ final class ReplyChannel {
             action = takeAction();
             other = finished ? null : goneAction;
             goneAction = null;
-            notifyAll();
         }
+        signalWriters();
         start(action);
         start(other);
     }
@@ -232,8 +239,8 @@ final class ReplyChannel {
             }
             draining = true;
             action = takeAction();
-            notifyAll();
         }
+        signalWriters();
         start(action);
     }
 
@@ -265,21 +272,33 @@ final class ReplyChannel {
     }
 
     /** Waits until the bytes fit; at least one write is always let through. */
-    private synchronized void reserve(int bytes) throws IOException {
-        if (!relayed) {
+    private void reserve(int bytes) throws IOException {
+        while (!tryReserve(bytes)) {
             awaitRoom(bytes);
-            if (!isOpen()) {
-                throw new IOException(gone ? "the client is gone" : "the server is stopping");
-            }
+        }
+        if (takeBulkFlush()) {
+            channel.flush();
+        }
+    }
+
+    private synchronized boolean tryReserve(int bytes) throws IOException {
+        if (!relayed && !isOpen()) {
+            throw new IOException(gone ? "the client is gone" : "the server is stopping");
+        }
+        if (!relayed && mustWait(bytes)) {
+            return false;
         }
         inFlightBytes += bytes;
-        if (bulk) {
-            unflushedBytes += bytes;
-            if (unflushedBytes >= BULK_IN_FLIGHT_MAX / 4) {
-                unflushedBytes = 0;
-                channel.flush();
-            }
+        unflushedBytes += bulk ? bytes : 0;
+        return true;
+    }
+
+    private synchronized boolean takeBulkFlush() {
+        boolean due = unflushedBytes >= BULK_IN_FLIGHT_MAX / 2;
+        if (due) {
+            unflushedBytes = 0;
         }
+        return due;
     }
 
     /** In bulk, the writer runs ahead of the event loop instead of taking turns with it. */
@@ -293,21 +312,25 @@ final class ReplyChannel {
                 && inFlightBytes + bytes > (bulk ? BULK_IN_FLIGHT_MAX : IN_FLIGHT_MAX);
     }
 
-    private synchronized void awaitRoom(int bytes) throws IOException {
+    /** Flushes and waits outside the monitor, which the event loop takes for every write. */
+    private void awaitRoom(int bytes) throws IOException {
         if (!mustWait(bytes)) {
             return;
         }
         channel.flush();
         var patience = new PauseAwareTimeout(stallMax);
         try {
-            while (mustWait(bytes)) {
-                progress = false;
-                long began = System.nanoTime();
-                TimeUnit.NANOSECONDS.timedWait(this, patience.stepNanos());
-                if (progress) {
+            while (true) {
+                // Read before the check, so that no signal is missed.
+                CountDownLatch signal = nextSignal();
+                long before = completedWrites();
+                if (!mustWait(bytes)) {
+                    return;
+                }
+                boolean signalled = signal.await(patience.stepNanos(), TimeUnit.NANOSECONDS);
+                if (completedWrites() != before) {
                     patience.renew();
-                } else if (System.nanoTime() - began >= patience.stepNanos()
-                        && patience.isOverAfterStep()) {
+                } else if (!signalled && patience.isOverAfterStep()) {
                     throw new IOException("the client read no bytes for " + stallMax);
                 }
             }
@@ -317,16 +340,40 @@ final class ReplyChannel {
         }
     }
 
+    private synchronized long completedWrites() {
+        return completedWrites;
+    }
+
+    private synchronized CountDownLatch nextSignal() {
+        if (room == null) {
+            room = new CountDownLatch(1);
+        }
+        return room;
+    }
+
+    /** Call it outside the monitor, which a woken writer takes first. */
+    private void signalWriters() {
+        CountDownLatch signal;
+        synchronized (this) {
+            signal = room;
+            room = null;
+        }
+        if (signal != null) {
+            signal.countDown();
+        }
+    }
+
     private void release(int bytes, boolean taken) {
         if (!taken) {
             clientGone();
         }
         synchronized (this) {
             inFlightBytes -= bytes;
-            progress = true;
-            if (!bulk || inFlightBytes <= BULK_IN_FLIGHT_MAX / 2) {
-                notifyAll();
+            completedWrites++;
+            if (room == null || (bulk && inFlightBytes > BULK_IN_FLIGHT_MAX / 2)) {
+                return;
             }
         }
+        signalWriters();
     }
 }
