@@ -2,7 +2,6 @@ package io.trireme.apiserver;
 
 import io.trireme.apiserver.AcceptHeader.MediaRange;
 
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -13,8 +12,6 @@ public final class PrettyPrint {
     /** What Go's {@code strconv.ParseBool} takes for true. */
     private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
 
-    private static final List<String> AGENTS = List.of("curl", "Wget", "Mozilla/5.0");
-
     private PrettyPrint() {}
 
     /** The query decides if it says something, else the client's name. */
@@ -24,7 +21,9 @@ public final class PrettyPrint {
             return TRUE.contains(asked);
         }
         String agent = request.headers().first("User-Agent").orElse("");
-        return AGENTS.stream().anyMatch(agent::startsWith);
+        return agent.startsWith("curl")
+                || agent.startsWith("Wget")
+                || agent.startsWith("Mozilla/5.0");
     }
 
     /**

@@ -27,6 +27,9 @@ final class BearerProtocol {
      */
     static Optional<String> token(ApiRequest request) {
         var protocols = protocols(request);
+        if (protocols.isEmpty()) {
+            return Optional.empty();
+        }
         var tokens = protocols.stream().filter(one -> one.startsWith(PREFIX)).toList();
         if (tokens.isEmpty()) {
             return Optional.empty();

@@ -186,7 +186,7 @@ public final class Listing {
     }
 
     /**
-     * @param part holds all that is selected, in order
+     * @param part the objects of {@link Selection#scope}, in order
      * @param start where the page begins, below what the list is about
      */
     private static Page page(
@@ -196,6 +196,11 @@ public final class Listing {
             boolean limited,
             String start) {
         var selection = options.selection();
+        if (selection.everything() && !limited && start.isEmpty()) {
+            // A copy, since the part keeps the whole snapshot alive.
+            var all = new CachedObjects(List.copyOf(part));
+            return new Page(all, revision, Optional.empty(), OptionalLong.empty());
+        }
         var candidates = selection.candidates(part);
         var found = new ArrayList<CachedObject>();
         var last = "";

@@ -30,7 +30,10 @@ public record Selection(
                 : view.indexed(objects.stream().filter(this::matchesButFields).toList(), fields);
     }
 
-    /** The part of the resource's cache that holds all of them, and as few others as possible. */
+    /**
+     * The part of the resource's cache that holds all of them, and as few others as possible. It
+     * never holds another namespace's objects, which lists rely on.
+     */
     Scope scope(Resource resource) {
         var single = name.or(() -> fields.required("metadata.name"));
         boolean placed = !namespace.isEmpty() || !resource.definition().namespaced();

@@ -6,6 +6,7 @@ import io.trireme.apiserver.registry.object.StoredObject;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The objects of a list, or the initial ones of a watch. Where a webhook converts them, it gets
@@ -14,9 +15,12 @@ import java.util.List;
 final class ServedObjects {
     /**
      * Virtual threads are not preempted, and a pass that sends little (metadata, the sizes of a
-     * protobuf list) never blocks. It yields after so many bytes of objects.
+     * protobuf list) never blocks. It yields this often.
      */
-    private static final int YIELD_BYTES = 512 << 10;
+    private static final long YIELD_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** The clock is read after so many bytes of objects. */
+    private static final int CLOCK_BYTES = 64 << 10;
 
     private final Resource resource;
     private final List<StoredObject> stored;
@@ -42,20 +46,30 @@ final class ServedObjects {
         return resource.view().remote() ? resource.withView(ObjectView.IDENTITY) : resource;
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // yields a virtual thread's carrier
     void forEach(Visitor visitor) throws IOException, InterruptedException {
         int visited = 0;
         int bytes = 0;
+        long yielded = System.nanoTime();
         while (visited < stored.size()) {
             for (var object : visited == 0 ? firstBatch : convertFrom(visited)) {
                 visitor.visit(object, visited++ == 0);
                 bytes += object.body().sizeBytes();
-                if (bytes >= YIELD_BYTES) {
+                if (bytes >= CLOCK_BYTES) {
                     bytes = 0;
-                    Thread.yield();
+                    yielded = yieldIfDue(yielded);
                 }
             }
         }
+    }
+
+    /** Returns the time of the last yield. */
+    @SuppressWarnings("ThreadPriorityCheck") // yields a virtual thread's carrier
+    private static long yieldIfDue(long lastNanos) {
+        if (System.nanoTime() - lastNanos < YIELD_NANOS) {
+            return lastNanos;
+        }
+        Thread.yield();
+        return System.nanoTime();
     }
 
     private List<StoredObject> convertFrom(int from) throws InterruptedException {
