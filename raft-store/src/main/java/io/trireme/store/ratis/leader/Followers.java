@@ -80,7 +80,7 @@ public final class Followers {
         }
     }
 
-    /** Called after an entry was applied; does nothing on a member that does not lead. */
+    /** Called for each committed entry; does nothing on a member that does not lead. */
     public void announceCommit(long index) {
         if (appenders.isEmpty()) {
             return;

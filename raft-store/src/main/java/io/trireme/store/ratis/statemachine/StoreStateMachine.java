@@ -186,6 +186,8 @@ public final class StoreStateMachine extends BaseStateMachine {
     }
 
     private List<EntryReply> apply(TermIndex at, StateMachineLogEntryProto proto) {
+        // First, so that followers apply the entry while the leader does.
+        followers.announceCommit(at.getIndex());
         List<Entry> entries = EntryWrite.decode(proto);
         StateTransition.Result result;
         try (var write = new EntryWrite(rows)) {
@@ -204,7 +206,6 @@ public final class StoreStateMachine extends BaseStateMachine {
         updateLastAppliedTermIndex(at);
         state.watches().publish(result);
         applied.advance(at.getIndex());
-        followers.announceCommit(at.getIndex());
         if (result.head().floor().value() > state.deleted().value()) {
             background.deleteCompacted();
         }
