@@ -4,7 +4,9 @@ import io.trireme.store.ratis.config.StoreLimits;
 
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
@@ -13,6 +15,8 @@ import org.rocksdb.RateLimiter;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
 import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
 
 /** How RocksDB holds the rows. Its objects live outside of the heap until this is closed. */
 final class RocksOptions implements AutoCloseable {
@@ -34,6 +38,12 @@ final class RocksOptions implements AutoCloseable {
     private static final int WRITE_BUFFERS_MAX = 4;
 
     /**
+     * Files that trigger a compaction, twice the default. Every flushed file spans all tables, so
+     * compacting level 0 rewrites all of the next level.
+     */
+    private static final int LEVEL_0_FILES = 8;
+
+    /**
      * No file has more on its way to the disk: what the log syncs stands behind it in the disk's
      * queue.
      */
@@ -50,7 +60,7 @@ final class RocksOptions implements AutoCloseable {
             TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                     DELETIONS_WINDOW, DELETIONS_WINDOW / 2, DELETIONS_RATIO);
     private final RateLimiter rate = new RateLimiter(WRITTEN_BYTES_PER_SECOND);
-    private final Options options = new Options();
+    private final Options options = withInsertHints();
 
     RocksOptions(StoreLimits limits) {
         this.cache = new LRUCache(limits.blockCacheBytes());
@@ -66,12 +76,27 @@ final class RocksOptions implements AutoCloseable {
                 .setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_FILTER_RATIO)
                 .setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
+                .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(table())
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(1 << 20)
                 .setKeepLogFileNum(2)
                 .setStatsDumpPeriodSec(0);
+    }
+
+    /**
+     * An insert searches the write buffer from the last insert into the same table, which is a
+     * row's first byte. Most tables grow at one place. The Java API has no setter for this option.
+     */
+    private static Options withInsertHints() {
+        var properties = new Properties();
+        properties.setProperty("memtable_insert_with_hint_prefix_extractor", "fixed:1");
+        try (var database = new DBOptions();
+                var family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties)) {
+            return new Options(
+                    database, Objects.requireNonNull(family, "RocksDB rejected insert hints"));
+        }
     }
 
     private BlockBasedTableConfig table() {
