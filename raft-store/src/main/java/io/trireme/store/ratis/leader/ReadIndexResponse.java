@@ -1,7 +1,5 @@
 package io.trireme.store.ratis.leader;
 
-import static java.util.Comparator.comparingLong;
-
 import io.trireme.store.Bytes;
 import io.trireme.store.core.ByteReader;
 import io.trireme.store.core.ByteWriter;
@@ -81,22 +79,31 @@ public record ReadIndexResponse(
      * @param answers by member
      */
     static Optional<Long> readIndex(Map<String, ReadIndexResponse> answers) {
-        return answers.values().stream()
-                .filter(ReadIndexResponse::leads)
-                .max(comparingLong(ReadIndexResponse::term))
-                .filter(leader -> leader.isConfirmedBy(answers))
-                .map(ReadIndexResponse::committed);
+        ReadIndexResponse leader = null;
+        for (ReadIndexResponse answer : answers.values()) {
+            if (answer.leads && (leader == null || answer.term > leader.term)) {
+                leader = answer;
+            }
+        }
+        return leader != null && leader.isConfirmedBy(answers)
+                ? Optional.of(leader.committed)
+                : Optional.empty();
     }
 
     private boolean isConfirmedBy(Map<String, ReadIndexResponse> answers) {
-        return voters.stream()
-                .allMatch(
-                        set ->
-                                set.stream()
-                                                .map(answers::get)
-                                                .filter(one -> one != null && one.term <= term)
-                                                .count()
-                                        > set.size() / 2);
+        for (Set<String> set : voters) {
+            int confirmations = 0;
+            for (String voter : set) {
+                ReadIndexResponse answer = answers.get(voter);
+                if (answer != null && answer.term <= term) {
+                    confirmations++;
+                }
+            }
+            if (confirmations <= set.size() / 2) {
+                return false;
+            }
+        }
+        return true;
     }
 
     Bytes encode() {
