@@ -18,6 +18,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>The loop serves them in short turns and does its other I/O in between. After an initial burst,
  * turns get a fixed share of the loop's time. So a single change reaches all streams at once. Under
  * load a stream waits longer for its turn, and then sends more in one write.
+ *
+ * <p>A round is the turns until no stream is ready. A short rest follows each round, in proportion
+ * to its duration. That duration includes waiting for a core, so on a busy machine the loop sends
+ * fewer and larger writes, and leaves CPU time to the requests that cause the events.
  */
 final class FanOut {
     private static final Logger LOG = LoggerFactory.getLogger(FanOut.class);
@@ -30,6 +34,12 @@ final class FanOut {
 
     /** Added to a pause, so that the loop wakes once for several turns. */
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(3);
+
+    /** The next round may begin after this many times the duration of the last one. */
+    static final int ROUND_SPACING = 8;
+
+    /** The longest rest between two rounds, unless the share demands more. */
+    static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(14);
 
     /** A turn ends with whichever limit it meets first. */
     private static final int TURN_STREAMS_MAX = 16;
@@ -61,9 +71,13 @@ final class FanOut {
     /** When the turns so far are within their share again. The event loop only. */
     private long paidOffNanos;
 
+    /** When the next round may begin. The event loop only. */
+    private long nextRoundNanos;
+
     FanOut(EventExecutor loop) {
         this.loop = loop;
         paidOffNanos = now();
+        nextRoundNanos = paidOffNanos;
     }
 
     /** Queues a stream for one write. Any thread may call it. */
@@ -71,7 +85,7 @@ final class FanOut {
         ready.add(stream);
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
             try {
-                loop.execute(this::scheduleTurn);
+                loop.execute(this::scheduleRound);
             } catch (RejectedExecutionException e) {
                 LOG.atDebug()
                         .addKeyValue("reason", e.getMessage())
@@ -80,11 +94,15 @@ final class FanOut {
         }
     }
 
+    private void scheduleRound() {
+        scheduleTurn(nextRoundNanos - now());
+    }
+
     /** Even without a delay a turn is scheduled, since the loop runs plain tasks before any I/O. */
-    private void scheduleTurn() {
+    private void scheduleTurn(long delayNanosMin) {
         long excess = paidOffNanos - now() - SHARE_DIVISOR * BURST_NANOS;
         long delay = excess > 0 ? excess + PAUSE_NANOS_MIN : 0;
-        var _ = loop.schedule(this::turn, delay, TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(this::turn, Math.max(delay, delayNanosMin), TimeUnit.NANOSECONDS);
     }
 
     private void turn() {
@@ -107,9 +125,11 @@ final class FanOut {
         } finally {
             long cost = Math.min(now() - began, CHARGE_NANOS_MAX) + threads * THREAD_NANOS;
             paidOffNanos = began + Math.max(0, paidOffNanos - began) + SHARE_DIVISOR * cost;
+            long rest = Math.max(0, nextRoundNanos - began) + ROUND_SPACING * cost;
+            nextRoundNanos = began + Math.min(rest, REST_NANOS_MAX);
             scheduled.set(false);
             if (!ready.isEmpty() && scheduled.compareAndSet(false, true)) {
-                scheduleTurn();
+                scheduleTurn(0);
             }
         }
     }

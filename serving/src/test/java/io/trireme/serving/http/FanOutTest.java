@@ -27,6 +27,7 @@ import java.util.function.BooleanSupplier;
 /** Turns and their share of an event loop's time, on a clock that only the test moves. */
 final class FanOutTest {
     private static final long WRITE_NANOS = 25_000;
+    private static final long STEP_NANOS = 10_000;
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private final EmbeddedChannel loop = new EmbeddedChannel();
@@ -69,7 +70,7 @@ final class FanOutTest {
         long end = now() + nanos;
         while (now() - end < 0) {
             loop.runPendingTasks();
-            loop.advanceTimeBy(10, TimeUnit.MICROSECONDS);
+            loop.advanceTimeBy(STEP_NANOS, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -98,6 +99,36 @@ final class FanOutTest {
             assertEquals(300 * WRITE_NANOS, last[0] - began);
             run(SECOND / 10);
         }
+    }
+
+    /** Serves one round, and returns the time from its start to that of the next. */
+    private long roundSpacing(int streams) {
+        long began = now();
+        for (int i = 0; i < streams; i++) {
+            fanOut.add(new Fake(() -> write(WRITE_NANOS)));
+        }
+        for (int turn = 0; turn < streams; turn++) {
+            loop.runPendingTasks();
+        }
+        var next = new long[1];
+        fanOut.add(new Fake(() -> write(0), () -> next[0] = now()));
+        run(SECOND / 10);
+        assertEquals(streams + 1, writes);
+        return next[0] - began;
+    }
+
+    @Test
+    void roundsAreSpacedByTheirDuration() {
+        long expected = FanOut.ROUND_SPACING * 10 * WRITE_NANOS;
+
+        assertEquals((double) expected, (double) roundSpacing(10), (double) STEP_NANOS);
+    }
+
+    @Test
+    void restAfterALongRoundIsLimited() {
+        long rest = roundSpacing(300) - 300 * WRITE_NANOS;
+
+        assertEquals((double) FanOut.REST_NANOS_MAX, (double) rest, (double) FanOut.TURN_NANOS_MAX);
     }
 
     @Test
