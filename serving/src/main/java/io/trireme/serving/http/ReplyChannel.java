@@ -59,7 +59,7 @@ final class ReplyChannel {
      * Created by a writer that is about to wait. {@code notifyAll} would reach a virtual thread
      * only through a further thread of the JVM.
      */
-    private CountDownLatch room;
+    private CountDownLatch capacitySignal;
 
     ReplyChannel(Channel channel, Duration stallMax) {
         this.channel = channel;
@@ -345,18 +345,18 @@ final class ReplyChannel {
     }
 
     private synchronized CountDownLatch nextSignal() {
-        if (room == null) {
-            room = new CountDownLatch(1);
+        if (capacitySignal == null) {
+            capacitySignal = new CountDownLatch(1);
         }
-        return room;
+        return capacitySignal;
     }
 
     /** Call it outside the monitor, which a woken writer takes first. */
     private void signalWriters() {
         CountDownLatch signal;
         synchronized (this) {
-            signal = room;
-            room = null;
+            signal = capacitySignal;
+            capacitySignal = null;
         }
         if (signal != null) {
             signal.countDown();
@@ -370,7 +370,7 @@ final class ReplyChannel {
         synchronized (this) {
             inFlightBytes -= bytes;
             completedWrites++;
-            if (room == null || (bulk && inFlightBytes > BULK_IN_FLIGHT_MAX / 2)) {
+            if (capacitySignal == null || (bulk && inFlightBytes > BULK_IN_FLIGHT_MAX / 2)) {
                 return;
             }
         }
