@@ -26,6 +26,11 @@ public final class IdleMemory {
     private static final Logger log = LoggerFactory.getLogger(IdleMemory.class);
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
+    /**
+     * A release checks this often in an interval for new work, which its collections would slow.
+     */
+    private static final int RELEASE_CHECKS = 40;
+
     private final HotSpotDiagnosticMXBean vm =
             ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     private final Map<String, String> releasing = new LinkedHashMap<>();
@@ -52,7 +57,11 @@ public final class IdleMemory {
         boolean active = false;
         try {
             while (true) {
-                Thread.sleep(INTERVAL);
+                if (active) {
+                    awaitWork(schedule, threads);
+                } else {
+                    Thread.sleep(INTERVAL);
+                }
                 boolean wanted = schedule.next(threads.getTotalThreadAllocatedBytes());
                 if (wanted && !active) {
                     beginRelease();
@@ -65,6 +74,17 @@ public final class IdleMemory {
             Thread.currentThread().interrupt();
         } catch (JMException | RuntimeException e) {
             log.atWarn().setCause(e).log("cannot return idle memory to the operating system");
+        }
+    }
+
+    /** Returns after an interval at the latest. */
+    private static void awaitWork(ReleaseSchedule schedule, ThreadMXBean threads)
+            throws InterruptedException {
+        for (int check = 0; check < RELEASE_CHECKS; check++) {
+            Thread.sleep(INTERVAL.dividedBy(RELEASE_CHECKS));
+            if (schedule.isBusy(threads.getTotalThreadAllocatedBytes())) {
+                return;
+            }
         }
     }
 

@@ -2,8 +2,8 @@ package io.trireme.deploy.memory;
 
 /**
  * Decides when to release memory: once after each burst of work, when the process has been quiet
- * for a while. It is called at a fixed interval, and measures work by the bytes allocated in it.
- * Pure.
+ * for a while. It is called at the end of each interval, and measures work by the bytes allocated
+ * in it. Pure.
  */
 final class ReleaseSchedule {
     /** An idle server with a few nodes allocates a small part of this in an interval. */
@@ -22,9 +22,14 @@ final class ReleaseSchedule {
      * @return whether to release memory during the next interval
      */
     boolean next(long allocatedBytes) {
-        boolean busy = allocatedBytes - allocatedBefore > QUIET_BYTES_MAX;
+        boolean busy = isBusy(allocatedBytes);
         allocatedBefore = allocatedBytes;
         quiet = busy ? 0 : Math.min(quiet + 1, QUIET_INTERVALS + RELEASE_INTERVALS);
         return quiet >= QUIET_INTERVALS && quiet < QUIET_INTERVALS + RELEASE_INTERVALS;
+    }
+
+    /** Whether the current interval counts as busy already, however it ends. */
+    boolean isBusy(long allocatedBytes) {
+        return allocatedBytes - allocatedBefore > QUIET_BYTES_MAX;
     }
 }

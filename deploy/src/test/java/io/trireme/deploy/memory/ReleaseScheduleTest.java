@@ -1,6 +1,8 @@
 package io.trireme.deploy.memory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
@@ -30,5 +32,15 @@ final class ReleaseScheduleTest {
     @Test
     void workEndsARelease() {
         assertEquals("---R--", releases("B...BB"));
+    }
+
+    @Test
+    void workShowsBeforeItsIntervalEnds() {
+        var schedule = new ReleaseSchedule();
+        long before = 10 * ReleaseSchedule.QUIET_BYTES_MAX;
+        schedule.next(before);
+
+        assertFalse(schedule.isBusy(before + ReleaseSchedule.QUIET_BYTES_MAX));
+        assertTrue(schedule.isBusy(before + ReleaseSchedule.QUIET_BYTES_MAX + 1));
     }
 }
