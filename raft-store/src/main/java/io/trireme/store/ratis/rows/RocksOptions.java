@@ -38,10 +38,15 @@ final class RocksOptions implements AutoCloseable {
     private static final int WRITE_BUFFERS_MAX = 4;
 
     /**
-     * Files that trigger a compaction, twice the default. Every flushed file spans all tables, so
-     * compacting level 0 rewrites all of the next level.
+     * Files that trigger a compaction, twice the default. A flushed file spans nearly all tables,
+     * so compacting level 0 rewrites nearly all of the next level.
      */
     private static final int LEVEL_0_FILES = 8;
+
+    /** Further files until writes are slowed, and until they stop: RocksDB's default margins. */
+    private static final int LEVEL_0_SLOWDOWN_MARGIN = 16;
+
+    private static final int LEVEL_0_STOP_MARGIN = 32;
 
     /**
      * No file has more on its way to the disk: what the log syncs stands behind it in the disk's
@@ -77,6 +82,8 @@ final class RocksOptions implements AutoCloseable {
                 .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_FILTER_RATIO)
                 .setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
                 .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
+                .setLevel0SlowdownWritesTrigger(LEVEL_0_FILES + LEVEL_0_SLOWDOWN_MARGIN)
+                .setLevel0StopWritesTrigger(LEVEL_0_FILES + LEVEL_0_STOP_MARGIN)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(table())
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
