@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The streams of one event loop that have something to send, served in arrival order.
  *
  * <p>The loop serves them in short turns and does its other I/O in between. After an initial burst,
- * turns get a fixed share of the loop's time. So a single change reaches all streams at once. Under
- * load a stream waits longer for its turn, and then sends more in one write.
+ * turns get a fixed share of the loop's time. Under load a stream waits longer for its turn, and
+ * then sends more in one write.
  *
  * <p>A round is the turns until no stream is ready. A short rest follows each round, in proportion
  * to its duration. That duration includes waiting for a core, so on a busy machine the loop sends
@@ -35,8 +35,11 @@ final class FanOut {
     /** Added to a pause, so that the loop wakes once for several turns. */
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(3);
 
-    /** The next round may begin after this many times the duration of the last one. */
+    /** Two rounds begin at least this many times the duration of the first apart. */
     static final int ROUND_SPACING = 8;
+
+    /** The most that one stream adds to that duration, so that few streams never rest for long. */
+    static final long STREAM_NANOS_MAX = TimeUnit.MICROSECONDS.toNanos(100);
 
     /** The longest rest between two rounds, unless the share demands more. */
     static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(14);
@@ -123,14 +126,27 @@ final class FanOut {
             // Last, so that the streams of one HTTP/2 connection share a system call.
             written.forEach(Stream::flush);
         } finally {
-            long cost = Math.min(now() - began, CHARGE_NANOS_MAX) + threads * THREAD_NANOS;
-            paidOffNanos = began + Math.max(0, paidOffNanos - began) + SHARE_DIVISOR * cost;
-            long rest = Math.max(0, nextRoundNanos - began) + ROUND_SPACING * cost;
-            nextRoundNanos = began + Math.min(rest, REST_NANOS_MAX);
-            scheduled.set(false);
-            if (!ready.isEmpty() && scheduled.compareAndSet(false, true)) {
-                scheduleTurn(0);
-            }
+            charge(began, written.size(), threads);
+            continueOrEndRound();
+        }
+    }
+
+    private void charge(long began, int written, int threads) {
+        long cost = Math.min(now() - began, CHARGE_NANOS_MAX) + threads * THREAD_NANOS;
+        paidOffNanos = began + Math.max(0, paidOffNanos - began) + SHARE_DIVISOR * cost;
+        long counted = Math.min(cost, (written + threads) * STREAM_NANOS_MAX);
+        long rest = Math.max(0, nextRoundNanos - began) + ROUND_SPACING * counted;
+        nextRoundNanos = began + Math.min(rest, REST_NANOS_MAX);
+    }
+
+    private void continueOrEndRound() {
+        if (!ready.isEmpty()) {
+            scheduleTurn(0);
+            return;
+        }
+        scheduled.set(false);
+        if (!ready.isEmpty() && scheduled.compareAndSet(false, true)) {
+            scheduleRound();
         }
     }
 

@@ -102,10 +102,10 @@ final class FanOutTest {
     }
 
     /** Serves one round, and returns the time from its start to that of the next. */
-    private long roundSpacing(int streams) {
+    private long roundSpacing(int streams, long writeNanos) {
         long began = now();
         for (int i = 0; i < streams; i++) {
-            fanOut.add(new Fake(() -> write(WRITE_NANOS)));
+            fanOut.add(new Fake(() -> write(writeNanos)));
         }
         for (int turn = 0; turn < streams; turn++) {
             loop.runPendingTasks();
@@ -121,14 +121,22 @@ final class FanOutTest {
     void roundsAreSpacedByTheirDuration() {
         long expected = FanOut.ROUND_SPACING * 10 * WRITE_NANOS;
 
-        assertEquals((double) expected, (double) roundSpacing(10), (double) STEP_NANOS);
+        assertEquals(
+                (double) expected, (double) roundSpacing(10, WRITE_NANOS), (double) STEP_NANOS);
     }
 
     @Test
     void restAfterALongRoundIsLimited() {
-        long rest = roundSpacing(300) - 300 * WRITE_NANOS;
+        long rest = roundSpacing(300, WRITE_NANOS) - 300 * WRITE_NANOS;
 
         assertEquals((double) FanOut.REST_NANOS_MAX, (double) rest, (double) FanOut.TURN_NANOS_MAX);
+    }
+
+    @Test
+    void oneSlowStreamCausesNoRest() {
+        long slow = TimeUnit.MILLISECONDS.toNanos(2);
+
+        assertEquals(slow, roundSpacing(1, slow));
     }
 
     @Test
