@@ -7,6 +7,7 @@ import io.trireme.benchmarks.load.Medians;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -18,6 +19,7 @@ public final class InstallTimes {
 
     private final int keys;
     private final int runs;
+    private final Duration settle;
     private final Path parent;
     private final Map<SystemUnderTest, RunningMembers> loaded =
             new EnumMap<>(SystemUnderTest.class);
@@ -29,15 +31,24 @@ public final class InstallTimes {
     private InstallTimes(Arguments given) throws IOException {
         this.keys = given.count("keys");
         this.runs = given.count("runs");
+        this.settle = Duration.ofSeconds(given.countOrNone("settle"));
         this.parent = given.folder();
     }
 
-    /** Prints a Markdown table, and exits with 1 if a put failed or Trireme is the slower one. */
+    /** Prints a Markdown table, and exits with 1 if Trireme is slower or fails a put. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         var given =
                 Arguments.parse(
                         arguments,
-                        Map.of("keys", "1000000", "runs", "3", "of", SystemUnderTest.ALL));
+                        Map.of(
+                                "keys",
+                                "1000000",
+                                "runs",
+                                "3",
+                                "settle",
+                                "20",
+                                "of",
+                                SystemUnderTest.ALL));
         var times = new InstallTimes(given);
         var systems = List.copyOf(given.some("of", SystemUnderTest.class));
         System.out.println("Machine: " + Machine.describe());
@@ -79,6 +90,8 @@ public final class InstallTimes {
     private void alternate() throws IOException, InterruptedException {
         for (int run = 0; run < runs; run++) {
             for (RunningMembers members : loaded.values()) {
+                // Both stores go on with compactions and syncs after their last work.
+                Thread.sleep(settle);
                 Install install = install(members);
                 installs.computeIfAbsent(members.contender(), _ -> new ArrayList<>()).add(install);
                 System.out.println(row(members.contender(), List.of(install)));
