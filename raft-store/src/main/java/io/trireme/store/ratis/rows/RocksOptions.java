@@ -54,16 +54,21 @@ final class RocksOptions implements AutoCloseable {
      */
     private static final long SYNC_BYTES = 1 << 20;
 
-    /** A file of which half is deletions, or half of so many neighbours, is compacted away. */
-    private static final int DELETIONS_WINDOW = 16_384;
+    /**
+     * A file with this share of deletions is compacted at once, since few writes may follow that
+     * would trigger it. Under steady writes about half of every file is deletions of history, and
+     * compacting for those would rewrite the next level after each flush.
+     */
+    private static final double DELETIONS_RATIO = 0.95;
 
-    private static final double DELETIONS_RATIO = 0.5;
+    /** Turns off the collector's other trigger, a run of neighbouring deletions. */
+    private static final int NO_WINDOW = 0;
 
     private final LRUCache cache;
     private final BloomFilter filter = new BloomFilter(FILTER_BITS_PER_KEY);
     private final TablePropertiesCollectorFactory deletions =
             TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
-                    DELETIONS_WINDOW, DELETIONS_WINDOW / 2, DELETIONS_RATIO);
+                    NO_WINDOW, NO_WINDOW, DELETIONS_RATIO);
     private final RateLimiter rate = new RateLimiter(WRITTEN_BYTES_PER_SECOND);
     private final Options options = withInsertHints();
 
