@@ -35,7 +35,7 @@ final class FanOut {
     /** Added to a pause, so that the loop wakes once for several turns. */
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(3);
 
-    /** Two rounds begin at least this many times the duration of the first apart. */
+    /** Rounds begin this many times the first one's duration apart, within the two limits below. */
     static final int ROUND_SPACING = 8;
 
     /** The most that one stream adds to that duration, so that few streams never rest for long. */
@@ -141,6 +141,7 @@ final class FanOut {
 
     private void continueOrEndRound() {
         if (!ready.isEmpty()) {
+            // Stays scheduled, or a concurrent add would begin a rest in the middle of the round.
             scheduleTurn(0);
             return;
         }
