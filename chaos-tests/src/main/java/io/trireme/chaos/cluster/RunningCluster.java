@@ -1,6 +1,8 @@
 package io.trireme.chaos.cluster;
 
 import io.trireme.chaos.history.Endpoints;
+import io.trireme.chaos.machines.ExitHook;
+import io.trireme.chaos.machines.FileTree;
 import io.trireme.client.tls.TlsContexts;
 
 import java.io.IOException;
@@ -9,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,13 +38,14 @@ public final class RunningCluster implements AutoCloseable {
 
     private final TriremeScript trireme;
     private final Path root;
-    private final Thread atExit = new Thread(this::removeAtExit, "cluster-down");
+    private final ExitHook atExit;
     private final TreeSet<String> paused = new TreeSet<>();
     private boolean closed;
 
     private RunningCluster(TriremeScript trireme, Path root) {
         this.trireme = trireme;
         this.root = root;
+        this.atExit = new ExitHook(root.toString(), this::removeAtExit);
     }
 
     /**
@@ -113,7 +115,7 @@ public final class RunningCluster implements AutoCloseable {
             TriremeScript script, Path root, int servers, int nodes, String runtime, String... more)
             throws IOException, InterruptedException {
         var cluster = new RunningCluster(script, root.toAbsolutePath());
-        Runtime.getRuntime().addShutdownHook(cluster.atExit);
+        cluster.atExit.register();
         // Not the usual port: two clusters that start at once would both want it.
         var options =
                 new ArrayList<>(
@@ -422,8 +424,8 @@ public final class RunningCluster implements AutoCloseable {
             Thread.currentThread().interrupt();
         } finally {
             killAll();
-            deleteTree(root);
-            Runtime.getRuntime().removeShutdownHook(atExit);
+            FileTree.delete(root);
+            atExit.cancel();
         }
     }
 
@@ -436,19 +438,6 @@ public final class RunningCluster implements AutoCloseable {
                 .toList();
     }
 
-    private static void deleteTree(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        List<Path> files;
-        try (var walk = Files.walk(folder)) {
-            files = walk.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path file : files) {
-            Files.deleteIfExists(file);
-        }
-    }
-
     private void killAll() {
         var left = processesOfThisCluster();
         left.forEach(ProcessHandle::destroyForcibly);
@@ -458,17 +447,12 @@ public final class RunningCluster implements AutoCloseable {
                 .join();
     }
 
-    /** The JVM ends without a close, for instance by Ctrl-C: leave nothing behind. */
-    private void removeAtExit() {
+    private void removeAtExit() throws IOException, InterruptedException {
         killAll();
-        try {
-            // Real nodes also have cgroups, and processes that do not name the directory.
-            if (Files.exists(folder().resolve("run/cgroups"))) {
-                trireme("down").requireSuccess();
-            }
-            deleteTree(root);
-        } catch (IOException | InterruptedException e) {
-            System.err.println("could not delete " + root + ": " + e.getMessage());
+        // Real nodes also have cgroups, and processes that do not name the directory.
+        if (Files.exists(folder().resolve("run/cgroups"))) {
+            trireme("down").requireSuccess();
         }
+        FileTree.delete(root);
     }
 }

@@ -10,8 +10,11 @@ import java.util.List;
 public final class FileTree {
     private FileTree() {}
 
-    /** Deletes a folder that nobody writes to any more; nothing if it is not there. */
-    public static void delete(Path root) throws IOException {
+    /**
+     * Deletes a folder that nobody writes to any more; nothing if it is not there. Synchronized,
+     * since an {@link ExitHook} may delete the same folder.
+     */
+    public static synchronized void delete(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;
         }

@@ -28,14 +28,13 @@ public final class HollowNodes implements AutoCloseable {
     private final Path folder;
     private final String balancer;
     private final List<RunningCommand> running = new CopyOnWriteArrayList<>();
-
-    /** For a JVM that ends without a close, for instance by Ctrl-C. */
-    private final Thread atExit = new Thread(this::killAll, "hollow-nodes-down");
+    private final ExitHook atExit;
 
     private HollowNodes(StoreCluster servers, Path folder, String balancer) {
         this.servers = servers;
         this.folder = folder;
         this.balancer = balancer;
+        this.atExit = new ExitHook(folder.toString(), this::remove);
     }
 
     /** Starts them; they are ready some time after this returns. */
@@ -44,7 +43,7 @@ public final class HollowNodes implements AutoCloseable {
         Path folder = Files.createTempDirectory("trireme-nodes-");
         int port = new FreePorts(RandomGenerator.getDefault()).next();
         var nodes = new HollowNodes(servers, folder, "127.0.0.1:" + port);
-        Runtime.getRuntime().addShutdownHook(nodes.atExit);
+        nodes.atExit.register();
         try {
             nodes.start(IntStream.rangeClosed(1, count).mapToObj(i -> "hollow-" + i).toList());
             return nodes;
@@ -108,13 +107,14 @@ public final class HollowNodes implements AutoCloseable {
         return Kubectl.of(kubeconfig(), folder);
     }
 
-    private void killAll() {
-        running.forEach(RunningCommand::close);
-    }
-
     @Override
     public void close() throws IOException {
-        killAll();
+        remove();
+        atExit.cancel();
+    }
+
+    private void remove() throws IOException {
+        running.forEach(RunningCommand::close);
         try {
             for (RunningCommand process : running) {
                 process.await(END_LIMIT);
@@ -122,7 +122,6 @@ public final class HollowNodes implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        Runtime.getRuntime().removeShutdownHook(atExit);
         FileTree.delete(folder);
     }
 }

@@ -42,11 +42,12 @@ public final class StoreCluster implements AutoCloseable {
     private final List<Machine> machines = new ArrayList<>();
     private final Map<String, RunningCommand> running = new TreeMap<>();
     private final Map<String, List<Preload>> preloads = new HashMap<>();
-    private final Thread atExit = new Thread(this::removeAtExit, "store-cluster-down");
+    private final ExitHook atExit;
 
     private StoreCluster(Path root, Optional<Namespaces> namespaces) {
         this.root = root;
         this.namespaces = namespaces;
+        this.atExit = new ExitHook(root.toString(), this::remove);
     }
 
     /**
@@ -61,7 +62,7 @@ public final class StoreCluster implements AutoCloseable {
                         ? Optional.of(Namespaces.make(servers))
                         : Optional.empty();
         var cluster = new StoreCluster(root.toAbsolutePath(), namespaces);
-        Runtime.getRuntime().addShutdownHook(cluster.atExit);
+        cluster.atExit.register();
         try {
             cluster.make(servers);
             return cluster;
@@ -359,16 +360,7 @@ public final class StoreCluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         remove();
-        Runtime.getRuntime().removeShutdownHook(atExit);
-    }
-
-    /** The JVM ends without a close, for instance by Ctrl-C. */
-    private void removeAtExit() {
-        try {
-            remove();
-        } catch (IOException e) {
-            System.err.println("could not remove " + root + ": " + e.getMessage());
-        }
+        atExit.cancel();
     }
 
     private void remove() throws IOException {
