@@ -12,8 +12,6 @@ import io.trireme.chaos.cluster.RunningCluster;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -259,7 +257,7 @@ public final class ApiSpeed {
     private void draw(String name, FlameGraphs.Load load) throws IOException, InterruptedException {
         String folder = given.values().get("profile");
         if (!folder.isEmpty()) {
-            var graphs = new FlameGraphs(Files.createDirectories(Path.of(folder)));
+            var graphs = new FlameGraphs(Arguments.createDirectory(folder));
             try (var vm = ServerVm.of(cluster.process(server))) {
                 graphs.draw(vm, name, load);
             }

@@ -28,7 +28,7 @@ public final class InstallTimes {
 
     private record Install(double seconds, PutLatency puts) {}
 
-    private InstallTimes(Arguments given) throws IOException {
+    private InstallTimes(Arguments given) {
         this.keys = given.count("keys");
         this.runs = given.count("runs");
         this.settle = Duration.ofSeconds(given.countOrNone("settle"));
@@ -94,7 +94,11 @@ public final class InstallTimes {
                 Thread.sleep(settle);
                 Install install = install(members);
                 installs.computeIfAbsent(members.contender(), _ -> new ArrayList<>()).add(install);
-                System.out.println(row(members.contender(), List.of(install)));
+                System.out.println(
+                        members.contender().title
+                                + ": installed in "
+                                + Markdown.number(install.seconds())
+                                + " s");
             }
         }
     }
@@ -124,6 +128,9 @@ public final class InstallTimes {
         System.out.println();
         System.out.println(Markdown.header("store", "install", "put p99 meanwhile", "failed puts"));
         installs.forEach((system, all) -> System.out.println(row(system, all)));
+        if (!passed()) {
+            System.out.println("\nMissed the goal: no slower than etcd, and no failed put.");
+        }
     }
 
     private static String row(SystemUnderTest system, List<Install> all) {

@@ -49,7 +49,7 @@ public final class BesideKubernetes implements AutoCloseable {
     private final Results cold = new Results();
     private final Results warm = new Results();
 
-    private BesideKubernetes(Arguments given) throws IOException {
+    private BesideKubernetes(Arguments given) {
         this.sides = given.some("of", Side.class);
         this.rows = given.some("rows", Row.class);
         this.sizes = Sizes.of(given);

@@ -1,6 +1,8 @@
 package io.trireme.benchmarks.load;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -101,7 +103,26 @@ public record Arguments(SortedMap<String, String> values) {
     }
 
     /** Made if it is not there. */
-    public Path folder() throws IOException {
-        return Files.createDirectories(Path.of(values.get(FOLDER)));
+    public Path folder() {
+        return createDirectory(values.get(FOLDER));
+    }
+
+    /**
+     * Creates a directory that the user has named, unless it exists.
+     *
+     * @throws BadArgumentException if that fails
+     */
+    public static Path createDirectory(String path) {
+        try {
+            return Files.createDirectories(Path.of(path));
+        } catch (IOException e) {
+            String reason =
+                    switch (e) {
+                        case FileAlreadyExistsException file -> file.getFile() + " is a file";
+                        case AccessDeniedException _ -> "permission denied";
+                        default -> e.getMessage();
+                    };
+            throw new BadArgumentException("cannot create the directory " + path + ": " + reason);
+        }
     }
 }

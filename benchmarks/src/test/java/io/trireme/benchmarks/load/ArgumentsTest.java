@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +37,18 @@ final class ArgumentsTest {
         var text =
                 assertThrows(BadArgumentException.class, () -> parse("kills=many").count("kills"));
         assertEquals("kills=many is not a whole number up to 2147483647", text.getMessage());
+    }
+
+    @Test
+    void aFolderThatIsAFileIsRefused(@TempDir Path directory) throws IOException {
+        Path file = Files.createFile(directory.resolve("file"));
+
+        var refusal = assertThrows(BadArgumentException.class, parse("folder=" + file)::folder);
+
+        assertEquals(
+                "cannot create the directory " + file + ": " + file + " is a file",
+                refusal.getMessage());
+        assertThrows(BadArgumentException.class, parse("folder=" + file.resolve("below"))::folder);
     }
 
     @Test
