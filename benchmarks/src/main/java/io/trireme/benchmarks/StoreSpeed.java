@@ -2,6 +2,9 @@ package io.trireme.benchmarks;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.benchmarks.load.Arguments;
+import io.trireme.chaos.machines.ExitHook;
+import io.trireme.chaos.machines.FileTree;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.ports.FreePorts;
 import io.trireme.store.Bytes;
@@ -20,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -46,11 +48,13 @@ public final class StoreSpeed {
     public static void main(String[] arguments) throws Exception {
         Path parent =
                 arguments.length > 0
-                        ? Files.createDirectories(Path.of(arguments[0]))
+                        ? Arguments.createDirectory(arguments[0])
                         : Path.of(System.getProperty("java.io.tmpdir"));
         System.out.println("Machine: " + Machine.describe());
         Path folder = Files.createTempDirectory(parent, "store-speed-");
         var stores = open(folder);
+        var atExit = new ExitHook(folder.toString(), () -> remove(stores, folder));
+        atExit.register();
         try {
             Store leader = awaitRole(stores, StoreStatus.Role.LEADER);
             Store follower = awaitRole(stores, StoreStatus.Role.FOLLOWER);
@@ -62,8 +66,8 @@ public final class StoreSpeed {
                 measure("read on follower", threads, read(follower));
             }
         } finally {
-            inParallel(stores, RatisStore::close);
-            deleteTree(folder);
+            remove(stores, folder);
+            atExit.cancel();
         }
     }
 
@@ -156,13 +160,8 @@ public final class StoreSpeed {
         }
     }
 
-    private static void deleteTree(Path folder) throws IOException {
-        List<Path> files;
-        try (var walk = Files.walk(folder)) {
-            files = walk.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path file : files) {
-            Files.delete(file);
-        }
+    private static void remove(List<RatisStore> stores, Path folder) throws IOException {
+        inParallel(stores, RatisStore::close);
+        FileTree.delete(folder);
     }
 }

@@ -1,7 +1,9 @@
 package io.trireme.benchmarks.controlplane;
 
 import io.trireme.benchmarks.etcd.EtcdMembers;
+import io.trireme.benchmarks.load.BadArgumentException;
 import io.trireme.chaos.cluster.RunningCommand;
+import io.trireme.chaos.machines.ExitHook;
 import io.trireme.chaos.machines.FileTree;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiUnreachableException;
@@ -44,25 +46,22 @@ public final class StockControlPlane implements MeasuredControlPlane {
     private final List<URI> apiServers = new ArrayList<>();
     private final Map<String, Integer> storePorts = new TreeMap<>();
     private final Map<String, Process> processes = new ConcurrentSkipListMap<>();
-
-    /** For a JVM that exits without a close, for instance by Ctrl-C. */
-    private final Thread atExit = new Thread(this::killAll, "stock-control-plane-down");
+    private final ExitHook atExit;
 
     private StockControlPlane(Path programs, Path directory) {
         this.programs = programs;
         this.directory = directory;
         this.admin = ClusterPki.admin(directory.resolve("pki"));
+        this.atExit = new ExitHook(directory.toString(), this::remove);
     }
 
-    /**
-     * Checks that a directory has the programs.
-     *
-     * @throws IOException naming the one that is missing
-     */
-    public static void requirePrograms(Path programs) throws IOException {
+    private static void requirePrograms(Path programs) {
+        if (!Files.isDirectory(programs)) {
+            throw new BadArgumentException("there is no directory " + programs);
+        }
         for (String name : PROGRAMS) {
             if (!Files.isExecutable(programs.resolve(name))) {
-                throw new IOException(
+                throw new BadArgumentException(
                         programs
                                 + " has no "
                                 + name
@@ -96,7 +95,7 @@ public final class StockControlPlane implements MeasuredControlPlane {
         requirePrograms(programs);
         var stock =
                 new StockControlPlane(programs, Files.createTempDirectory(parent, "kubernetes-"));
-        Runtime.getRuntime().addShutdownHook(stock.atExit);
+        stock.atExit.register();
         try {
             stock.startServers();
             return stock;
@@ -261,15 +260,15 @@ public final class StockControlPlane implements MeasuredControlPlane {
         return processes.values().stream().map(Process::toHandle).toList();
     }
 
-    private void killAll() {
+    private void remove() throws IOException {
         processes.values().forEach(Process::destroyForcibly);
         processes.values().forEach(process -> process.onExit().join());
+        FileTree.delete(directory);
     }
 
     @Override
     public void close() throws IOException {
-        killAll();
-        Runtime.getRuntime().removeShutdownHook(atExit);
-        FileTree.delete(directory);
+        remove();
+        atExit.cancel();
     }
 }

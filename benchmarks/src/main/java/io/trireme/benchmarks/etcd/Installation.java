@@ -1,6 +1,7 @@
 package io.trireme.benchmarks.etcd;
 
 import io.grpc.StatusRuntimeException;
+import io.trireme.chaos.machines.FileTree;
 import io.trireme.store.etcd.wire.ClusterGrpc;
 import io.trireme.store.etcd.wire.ClusterGrpc.ClusterBlockingStub;
 import io.trireme.store.etcd.wire.Member;
@@ -40,7 +41,7 @@ final class Installation {
     double run() throws IOException, InterruptedException {
         remove();
         members.processes().kill(member);
-        RunFolder.delete(members.folder(member));
+        FileTree.delete(members.folder(member));
         long start = System.nanoTime();
         switch (members.contender()) {
             case ETCD -> {

@@ -23,9 +23,6 @@ final class MemberProcesses implements AutoCloseable {
     private final long quotaBytes;
     private final Map<String, Process> processes = new ConcurrentSkipListMap<>();
 
-    /** For a run that is interrupted: etcd would outlive us. */
-    private final Thread onExit = new Thread(this::kill, "kill-members");
-
     private MemberProcesses(SystemUnderTest contender, MemberPlaces places, long quotaBytes) {
         this.contender = contender;
         this.places = places;
@@ -41,7 +38,6 @@ final class MemberProcesses implements AutoCloseable {
     static MemberProcesses start(SystemUnderTest contender, MemberPlaces places, long quotaBytes)
             throws IOException {
         var members = new MemberProcesses(contender, places, quotaBytes);
-        Runtime.getRuntime().addShutdownHook(members.onExit);
         try {
             for (String name : places.peerPorts().keySet()) {
                 members.start(name);
@@ -97,10 +93,6 @@ final class MemberProcesses implements AutoCloseable {
         }
     }
 
-    private void kill() {
-        processes.values().forEach(Process::destroyForcibly);
-    }
-
     @Override
     public void close() {
         // All are asked first, so that none waits for another.
@@ -112,9 +104,8 @@ final class MemberProcesses implements AutoCloseable {
                 }
             }
         } catch (InterruptedException e) {
-            kill();
+            processes.values().forEach(Process::destroyForcibly);
             Thread.currentThread().interrupt();
         }
-        Runtime.getRuntime().removeShutdownHook(onExit);
     }
 }

@@ -1,10 +1,12 @@
 package io.trireme.benchmarks.etcd;
 
+import io.trireme.chaos.machines.ExitHook;
+import io.trireme.chaos.machines.FileTree;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 
 /** A folder for one run's members, on the disk that is measured; it goes when the run ends. */
@@ -23,13 +25,16 @@ final class RunFolder {
     static void use(Path parent, PrintStream out, Run run)
             throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory(parent, "side-by-side-");
+        var atExit = new ExitHook(folder.toString(), () -> killMembersAndDelete(folder));
+        atExit.register();
         try {
             run.in(MemberPlaces.in(folder));
         } catch (RuntimeException e) {
             printLogs(folder, out);
             throw e;
         } finally {
-            delete(folder);
+            FileTree.delete(folder);
+            atExit.cancel();
         }
     }
 
@@ -44,14 +49,11 @@ final class RunFolder {
         }
     }
 
-    /** With all that is in it. */
-    static void delete(Path folder) throws IOException {
-        List<Path> files;
-        try (var walk = Files.walk(folder)) {
-            files = walk.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path file : files) {
-            Files.delete(file);
-        }
+    /** Members are child processes, and would outlive an interrupted run. */
+    private static void killMembersAndDelete(Path folder) throws IOException {
+        List<ProcessHandle> members = ProcessHandle.current().children().toList();
+        members.forEach(ProcessHandle::destroyForcibly);
+        members.forEach(member -> member.onExit().join());
+        FileTree.delete(folder);
     }
 }
