@@ -61,13 +61,12 @@ final class MemberProcesses implements AutoCloseable {
 
     private void start(String name, boolean joins) throws IOException {
         Path log = places.folder().resolve(name + ".log");
-        processes.put(
-                name,
+        var member =
                 new ProcessBuilder(
                                 contender.command(places, new MemberStart(name, quotaBytes, joins)))
                         .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                        .start());
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        processes.put(name, RunFolder.startMember(member));
     }
 
     /** Ends one without a word ({@code SIGKILL}). */

@@ -13,6 +13,9 @@ import java.util.List;
 final class RunFolder {
     private static final int LOG_LINES = 20;
 
+    /** Guarded by the class. */
+    private static boolean exiting;
+
     private RunFolder() {}
 
     /** What is measured there. */
@@ -49,8 +52,16 @@ final class RunFolder {
         }
     }
 
-    /** Members are child processes, and would outlive an interrupted run. */
-    private static void killMembersAndDelete(Path folder) throws IOException {
+    /** Starts a member that does not outlive an interrupted run. */
+    static synchronized Process startMember(ProcessBuilder member) throws IOException {
+        if (exiting) {
+            throw new IOException("the run was interrupted");
+        }
+        return member.start();
+    }
+
+    private static synchronized void killMembersAndDelete(Path folder) throws IOException {
+        exiting = true;
         List<ProcessHandle> members = ProcessHandle.current().children().toList();
         members.forEach(ProcessHandle::destroyForcibly);
         members.forEach(member -> member.onExit().join());

@@ -25,7 +25,7 @@ final class RunFolderTest {
                     Path.of(arguments[0]),
                     System.out,
                     _ -> {
-                        Process member = new ProcessBuilder("sleep", "600").start();
+                        Process member = RunFolder.startMember(new ProcessBuilder("sleep", "600"));
                         System.out.println(member.pid());
                         member.waitFor();
                     });
