@@ -19,6 +19,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +53,29 @@ class StoppedLeaderIT {
             } catch (IOException e) {
                 return "failed " + e;
             }
+        }
+
+        /**
+         * {@code kill} returns before the threads have stopped, and they can still serve a read.
+         */
+        void pause() {
+            signal("STOP");
+            await().pollInterval(Duration.ofMillis(10))
+                    .atMost(Duration.ofSeconds(30))
+                    .ignoreExceptionsInstanceOf(IOException.class) // A thread has just ended.
+                    .until(this::allThreadsAreStopped);
+        }
+
+        private boolean allThreadsAreStopped() throws IOException {
+            try (var threads =
+                    Files.newDirectoryStream(Path.of("/proc/" + process.pid(), "task"))) {
+                for (Path thread : threads) {
+                    if (!Files.readString(thread.resolve("status")).contains("State:\tT")) {
+                        return false;
+                    }
+                }
+            }
+            return true;
         }
 
         void signal(String name) {
@@ -133,7 +157,7 @@ class StoppedLeaderIT {
         for (int round = 0; round < 2; round++) {
             String leader = awaitLeader(members.keySet().stream().toList());
             Member stopped = members.get(leader);
-            stopped.signal("STOP");
+            stopped.pause();
             // The command waits in the pipe and is the first thing that it does afterwards.
             stopped.commands().println("get");
             List<String> others =
