@@ -3,6 +3,8 @@ package io.trireme.deploy.kubelet;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.channel.EventLoopGroup;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
@@ -97,6 +99,12 @@ final class TestContainerd implements AutoCloseable {
 
     /** Starts a container with an open stdin, and returns its id. Its log is NAME.log. */
     String run(String name, String script) throws InterruptedException {
+        String id = create(name, script);
+        runtime.startContainer(id);
+        return id;
+    }
+
+    String create(String name, String script) throws InterruptedException {
         var config =
                 Cri.ContainerConfig.newBuilder()
                         .setMetadata(Cri.ContainerMetadata.newBuilder().setName(name))
@@ -110,9 +118,18 @@ final class TestContainerd implements AutoCloseable {
                                         .setSecurityContext(
                                                 Cri.LinuxContainerSecurityContext.newBuilder()
                                                         .setNamespaceOptions(NAMESPACES)));
-        String id = runtime.createContainer(sandboxId, config.build(), sandbox);
-        runtime.startContainer(id);
-        return id;
+        return runtime.createContainer(sandboxId, config.build(), sandbox);
+    }
+
+    /** Runs containerd's own client, and returns its output and errors. */
+    String ctr(String... arguments) throws IOException, InterruptedException {
+        String address = "--address=" + directory.resolve("containerd.sock");
+        var command = new ArrayList<>(List.of("ctr", address, "--namespace=k8s.io"));
+        command.addAll(List.of(arguments));
+        Process ctr = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = ctr.inputReader(UTF_8).readAllAsString();
+        ctr.waitFor();
+        return output;
     }
 
     @Override

@@ -14,9 +14,13 @@ import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.cri.v1.ImageServiceGrpc;
 import io.trireme.node.cri.v1.RuntimeServiceGrpc;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +31,8 @@ import java.util.function.Supplier;
 
 /** A container runtime behind a Unix socket. It reconnects by itself when the runtime restarts. */
 public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(GrpcContainerRuntime.class);
+
     /** For calls that only read the runtime's memory; a slower runtime counts as hanging. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
@@ -99,7 +105,7 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
 
     @Override
     public void removeSandbox(String id) throws InterruptedException {
-        var _ = find(() -> writing().removePodSandbox(id(id)));
+        remove(() -> writing().removePodSandbox(id(id)));
     }
 
     @Override
@@ -142,7 +148,7 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
 
     @Override
     public void removeContainer(String id) throws InterruptedException {
-        var _ = find(() -> writing().removeContainer(id(id)));
+        remove(() -> writing().removeContainer(id(id)));
     }
 
     @Override
@@ -279,6 +285,24 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
 
     private static Cri.IdRequest id(String id) {
         return Cri.IdRequest.newBuilder().setId(id).build();
+    }
+
+    /** Deletes the {@link LeakedTasks} that prevent a removal, each at most once. */
+    private void remove(Supplier<Cri.Empty> removal) throws InterruptedException {
+        var deleted = new HashSet<String>();
+        while (true) {
+            try {
+                var _ = find(removal);
+                return;
+            } catch (CriException e) {
+                String id = LeakedTasks.findIn(e).orElseThrow(() -> e);
+                if (!deleted.add(id)) {
+                    throw e;
+                }
+                log.atInfo().addKeyValue("container", id).log("deleting a leaked containerd task");
+                var _ = find(() -> LeakedTasks.delete(channel, id, WRITE_TIMEOUT));
+            }
+        }
     }
 
     private <T> Optional<T> find(Supplier<T> call) throws InterruptedException {
