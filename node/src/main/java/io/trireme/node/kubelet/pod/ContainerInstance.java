@@ -56,11 +56,17 @@ public record ContainerInstance(Cri.ContainerStatus status, String sandboxId, Du
      * call. That is not the container's failure, and does not count as a run.
      */
     boolean startWasCanceled() {
+        String message = status.getMessage();
+        // A cancellation kills the program that starts the shim, and then only that is reported.
+        boolean canceled =
+                message.contains("context canceled")
+                        || (message.contains("failed to start shim")
+                                && message.contains("signal: killed"));
         return exited()
                 && !lost()
                 && status.getReason().equals("StartError")
-                && status.getMessage().contains("context canceled")
-                && !status.getMessage().startsWith("failed to start");
+                && canceled
+                && !message.startsWith("failed to start");
     }
 
     public Optional<String> annotation(String key) {

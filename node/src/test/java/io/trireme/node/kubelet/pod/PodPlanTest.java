@@ -7,6 +7,7 @@ import io.trireme.node.cri.v1.Cri;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -214,19 +215,40 @@ class PodPlanTest {
         assertEquals("resume a0", scene.plan());
     }
 
-    @Test
-    void startThatAKilledAgentCanceledDoesNotFailThePod() {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "failed to create containerd task: context canceled",
+                "failed to create containerd task: failed to get task pid: context canceled: unknown",
+                "failed to create containerd task: failed to start shim: start failed: : signal: killed: unknown"
+            })
+    void startThatAKilledAgentCanceledDoesNotFailThePod(String message) {
+        var scene = afterStartError(message);
+        assertEquals("remove a0", scene.plan());
+        assertEquals("Pending", scene.status().getPhase());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "failed to start containerd task \"a0\": context canceled: unknown",
+                "failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: signal: killed: unknown"
+            })
+    void startThatMayHaveRunOrFailedByItselfCountsAsARun(String message) {
+        var scene = afterStartError(message);
+        assertEquals("stop s0", scene.plan());
+        scene.stopped.add("s0");
+        assertEquals("Failed", scene.status().getPhase());
+    }
+
+    private static Scene afterStartError(String message) {
         var scene =
                 new Scene("{'restartPolicy':'Never','containers':[{'name':'a'}]}").sandbox(true);
         scene.add(
                 "a",
                 Duration.ZERO,
-                it ->
-                        it.setExitCode(128)
-                                .setReason("StartError")
-                                .setMessage("failed to create containerd task: context canceled"));
-        assertEquals("remove a0", scene.plan());
-        assertEquals("Pending", scene.status().getPhase());
+                it -> it.setExitCode(128).setReason("StartError").setMessage(message));
+        return scene;
     }
 
     @Test
