@@ -1,8 +1,8 @@
 package io.trireme.deploy.kubelet;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,8 @@ import java.util.stream.Collectors;
 /** The removal of containers whose task containerd created but never started. */
 @Timeout(180)
 final class LeakedTaskIT {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
     private final EventLoopGroup eventLoops =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 
@@ -53,7 +56,8 @@ final class LeakedTaskIT {
         containerd.runtime().removeContainer(leakTask("main"));
         String again = containerd.run("main", "sleep 3600");
 
-        assertEquals(Set.of(containerd.sandboxId(), neighbour, again), tasks("RUNNING"));
+        var running = Set.of(containerd.sandboxId(), neighbour, again);
+        await().atMost(LIMIT).until(() -> tasks("RUNNING"), running::equals);
         assertEquals(Set.of(), tasks("CREATED"));
     }
 
@@ -66,8 +70,8 @@ final class LeakedTaskIT {
         containerd.runtime().removeSandbox(containerd.sandboxId());
 
         assertEquals(List.of(), containerd.runtime().sandboxes(Map.of()));
-        assertEquals("", containerd.ctr("containers", "list", "--quiet"));
-        assertEquals("", containerd.ctr("tasks", "list", "--quiet"));
+        assertEquals("", containerd.ctr(0, "containers", "list", "--quiet"));
+        assertEquals("", containerd.ctr(0, "tasks", "list", "--quiet"));
     }
 
     /**
@@ -78,15 +82,15 @@ final class LeakedTaskIT {
     private String leakTask(String name) throws Exception {
         String id = containerd.create(name, "sleep 3600");
         String pidFile = "--pid-file=" + directory.resolve("missing/pid");
-        String output = containerd.ctr("tasks", "start", "--detach", "--null-io", pidFile, id);
+        containerd.ctr(1, "tasks", "start", "--detach", "--null-io", pidFile, id);
         assertThrows(CriException.class, () -> containerd.runtime().startContainer(id));
-        assertTrue(tasks("CREATED").contains(id), output);
+        await().atMost(LIMIT).until(() -> tasks("CREATED").contains(id));
         return id;
     }
 
     private Set<String> tasks(String status) throws Exception {
         return containerd
-                .ctr("tasks", "list")
+                .ctr(0, "tasks", "list")
                 .lines()
                 .filter(line -> line.strip().endsWith(status))
                 .map(line -> line.split(" ", 2)[0])

@@ -1,9 +1,8 @@
 package io.trireme.deploy.kubelet;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.channel.EventLoopGroup;
 import io.trireme.node.cri.ContainerRuntime;
@@ -121,15 +120,24 @@ final class TestContainerd implements AutoCloseable {
         return runtime.createContainer(sandboxId, config.build(), sandbox);
     }
 
-    /** Runs containerd's own client, and returns its output and errors. */
-    String ctr(String... arguments) throws IOException, InterruptedException {
+    /** Runs containerd's own client, checks its exit code, and returns its output. */
+    String ctr(int exitCode, String... arguments) throws IOException, InterruptedException {
         String address = "--address=" + directory.resolve("containerd.sock");
         var command = new ArrayList<>(List.of("ctr", address, "--namespace=k8s.io"));
         command.addAll(List.of(arguments));
-        Process ctr = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = ctr.inputReader(UTF_8).readAllAsString();
-        ctr.waitFor();
-        return output;
+        Path output = directory.resolve("ctr.out");
+        Path errors = directory.resolve("ctr.err");
+        Process ctr =
+                new ProcessBuilder(command)
+                        .redirectOutput(output.toFile())
+                        .redirectError(errors.toFile())
+                        .start();
+        try {
+            assertEquals(exitCode, ctr.waitFor(), Files.readString(errors));
+        } finally {
+            ctr.destroyForcibly();
+        }
+        return Files.readString(output);
     }
 
     @Override

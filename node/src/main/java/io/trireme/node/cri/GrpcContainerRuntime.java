@@ -299,8 +299,8 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
                 if (!deleted.add(id)) {
                     throw e;
                 }
-                log.atInfo().addKeyValue("container", id).log("deleting a leaked containerd task");
                 var _ = find(() -> LeakedTasks.delete(channel, id, WRITE_TIMEOUT));
+                log.atInfo().addKeyValue("container", id).log("leaked containerd task deleted");
             }
         }
     }

@@ -28,7 +28,6 @@ final class LeakedTasks {
         return REFUSAL.matcher(failure.description()).results().findFirst().map(it -> it.group(1));
     }
 
-    /** containerd refuses this for a task that really runs. */
     static ContainerdTasks.DeleteResponse delete(Channel channel, String id, Duration timeout) {
         var headers = new Metadata();
         headers.put(NAMESPACE, CRI_NAMESPACE);

@@ -52,21 +52,22 @@ public record ContainerInstance(Cri.ContainerStatus status, String sandboxId, Du
     }
 
     /**
-     * Whether the start was abandoned before the process existed, because the agent died during the
-     * call. That is not the container's failure, and does not count as a run.
+     * Whether the start was abandoned before the container's program could run, usually because the
+     * agent died during the call. That is not the container's failure, and does not count as a run.
      */
-    boolean startWasCanceled() {
+    public boolean startWasCanceled() {
+        if (!exited() || lost() || !status.getReason().equals("StartError")) {
+            return false;
+        }
         String message = status.getMessage();
-        // A cancellation kills the program that starts the shim, and then only that is reported.
-        boolean canceled =
-                message.contains("context canceled")
-                        || (message.contains("failed to start shim")
-                                && message.contains("signal: killed"));
-        return exited()
-                && !lost()
-                && status.getReason().equals("StartError")
-                && canceled
-                && !message.startsWith("failed to start");
+        boolean mayHaveRun = message.startsWith("failed to start");
+        // A cancellation can kill the shim as it starts; containerd then reports only the signal.
+        boolean shimKilled =
+                message.contains("failed to start shim") && message.contains("signal: killed");
+        return !mayHaveRun
+                && (message.contains("context canceled")
+                        || message.contains("failed to get task pid")
+                        || shimKilled);
     }
 
     public Optional<String> annotation(String key) {

@@ -66,6 +66,7 @@ final class PodCleanup {
         }
         if (!released) {
             parts.references().release(uid);
+            removeCanceledStarts(situation);
             tearDownVolumes(pod);
             parts.cgroups().remove(uid);
             released = true;
@@ -105,6 +106,15 @@ final class PodCleanup {
             parts.runtime().removeSandbox(sandbox.id());
         }
         parts.files().removePod(situation.pod().getMetadata().getUid());
+    }
+
+    /** containerd can leave a process of such a start, which holds the volumes and the cgroup. */
+    private void removeCanceledStarts(PodSituation situation) throws InterruptedException {
+        for (var instance : situation.runtime().containers()) {
+            if (instance.startWasCanceled()) {
+                parts.runtime().removeContainer(instance.id());
+            }
+        }
     }
 
     private void tearDownVolumes(Pod pod) throws InterruptedException {

@@ -220,6 +220,7 @@ class PodPlanTest {
             strings = {
                 "failed to create containerd task: context canceled",
                 "failed to create containerd task: failed to get task pid: context canceled: unknown",
+                "failed to create containerd task: failed to get task pid: context deadline exceeded: unknown",
                 "failed to create containerd task: failed to start shim: start failed: : signal: killed: unknown"
             })
     void startThatAKilledAgentCanceledDoesNotFailThePod(String message) {

@@ -27,6 +27,7 @@ final class InMemoryRuntime {
     private final Map<String, Cri.PodSandbox.Builder> sandboxes = new TreeMap<>();
     private final Map<String, Cri.ContainerStatus.Builder> containers = new TreeMap<>();
     private final Map<String, String> sandboxOfContainer = new HashMap<>();
+    private final Map<String, Path> leakedTasks = new HashMap<>();
     private final Path cgroups;
     private int count;
 
@@ -48,6 +49,22 @@ final class InMemoryRuntime {
 
     synchronized int containerCount() {
         return containers.size();
+    }
+
+    /**
+     * Turns every container into a canceled start whose task containerd has leaked. The task keeps
+     * the cgroup busy until the container is removed.
+     */
+    synchronized void leakTasks(Path podCgroup) throws IOException {
+        for (var container : containers.values()) {
+            container
+                    .setState(Cri.ContainerState.CONTAINER_EXITED)
+                    .setReason("StartError")
+                    .setMessage(
+                            "failed to create containerd task: failed to get task pid: context canceled: unknown");
+            leakedTasks.put(
+                    container.getId(), Files.createFile(podCgroup.resolve(container.getId())));
+        }
     }
 
     private synchronized Object respond(String call, Object[] arguments) throws IOException {
@@ -111,7 +128,12 @@ final class InMemoryRuntime {
                                     + " "
                                     + ((Duration) arguments[1]).toSeconds()
                                     + "s");
-            case "removeContainer" -> containers.remove(id);
+            case "removeContainer" -> {
+                if (leakedTasks.containsKey(id)) {
+                    Files.delete(leakedTasks.remove(id));
+                }
+                yield containers.remove(id);
+            }
             default ->
                     throw new CriException(CriException.Kind.UNIMPLEMENTED, "Unimplemented", call);
         };

@@ -275,6 +275,21 @@ final class PodWorkersTest {
     }
 
     @Test
+    void podWithALeakedTaskIsRemovedAfterADeletionWhileTheAgentWasDown() throws Exception {
+        start();
+        create("web", "Burstable");
+        String uid = awaitPod("web", PodStates::ready).getMetadata().getUid();
+        stop();
+        Path cgroup = root.resolve("cgroup/memory/kubepods/burstable/pod" + uid);
+        runtime.leakTasks(cgroup);
+
+        node = new FakeNode();
+        start();
+
+        await().until(() -> runtime.containerCount() == 0 && Files.notExists(cgroup));
+    }
+
+    @Test
     void evictedPodFailsAsADisruptionAndLosesItsContainersLogsAndLinks() throws Exception {
         Files.createDirectories(
                 root.resolve("log/pods/ns_left-over_00000000-0000-0000-0000-000000000001/a"));
