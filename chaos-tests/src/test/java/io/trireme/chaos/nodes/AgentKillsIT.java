@@ -5,11 +5,15 @@ import static io.trireme.chaos.nodes.TestNamespace.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.readiness.Readiness;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -47,6 +51,7 @@ final class AgentKillsIT {
         System.out.println("-Dnodes.seed=" + SEED);
         var random = new Random(SEED);
         List<String> previous = List.of();
+        var interrupted = new HashSet<String>();
 
         for (int round = 0; round < ROUNDS; round++) {
             List<String> pods = names(round);
@@ -59,8 +64,14 @@ final class AgentKillsIT {
             nodes.cluster().restart();
 
             for (String pod : pods) {
-                namespace.awaitReady(pod);
-                await().until(() -> !namespace.lines(NODE, pod).isEmpty());
+                Pod settled =
+                        namespace.awaitPod(
+                                pod, it -> Readiness.isPodReady(it) || failedAsItsProgramBegan(it));
+                if (Readiness.isPodReady(settled)) {
+                    await().until(() -> !namespace.lines(NODE, pod).isEmpty());
+                } else {
+                    interrupted.add(pod);
+                }
             }
             previous = pods;
         }
@@ -76,9 +87,27 @@ final class AgentKillsIT {
         await().untilAsserted(() -> assertEquals("", nodes.on(NODE).output("sh", "-c", INVENTORY)));
         for (int round = 0; round < ROUNDS; round++) {
             for (String pod : names(round)) {
-                assertEquals(List.of("started"), namespace.lines(NODE, pod), pod);
+                List<String> lines = namespace.lines(NODE, pod);
+                if (!(interrupted.contains(pod) && lines.isEmpty())) {
+                    assertEquals(List.of("started"), lines, pod);
+                }
             }
         }
+        System.out.println("failed as their program began: " + interrupted);
+    }
+
+    /**
+     * containerd kills a container whose start is canceled in its last step. The program may have
+     * run by then, so the pod must fail instead of running it again.
+     */
+    private static boolean failedAsItsProgramBegan(Pod pod) {
+        if (!"Failed".equals(pod.getStatus().getPhase())) {
+            return false;
+        }
+        var exit = pod.getStatus().getContainerStatuses().getFirst().getState().getTerminated();
+        return "StartError".equals(exit.getReason())
+                && exit.getMessage()
+                        .matches("failed to start containerd task .*context canceled.*");
     }
 
     private static List<String> names(int round) {
