@@ -40,6 +40,7 @@ import io.trireme.store.core.SpaceQuota;
 import io.trireme.store.core.StateHash;
 import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateReader;
+import io.trireme.store.health.Health;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.DataDisk;
 import io.trireme.store.ratis.files.DataFolder;
@@ -436,6 +437,11 @@ public final class RatisStore implements Store {
      */
     public CompletableFuture<Void> ping(String id) {
         return member.ping(id);
+    }
+
+    /** Returns the members' health. It never blocks, and needs neither the disk nor a quorum. */
+    public Health health() {
+        return Health.initial(config.self());
     }
 
     /** Returns the channel for status reports between the members' programs. */

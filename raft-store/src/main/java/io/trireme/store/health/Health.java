@@ -1,0 +1,32 @@
+package io.trireme.store.health;
+
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The health of all members, as one of them sees it.
+ *
+ * @param unhealthy by member id; may include {@code self}
+ * @param othersCanServe whether a quorum of healthy voters exists without {@code self}
+ */
+public record Health(String self, SortedMap<String, Symptom> unhealthy, boolean othersCanServe) {
+    public Health {
+        unhealthy = Collections.unmodifiableSortedMap(new TreeMap<>(unhealthy));
+    }
+
+    /** The state before the first observation. */
+    public static Health initial(String self) {
+        return new Health(self, new TreeMap<>(), false);
+    }
+
+    public Optional<Symptom> findOwn() {
+        return Optional.ofNullable(unhealthy.get(self));
+    }
+
+    /** Whether this member should leave leadership and clients to the others. */
+    public boolean shouldYield() {
+        return othersCanServe && unhealthy.containsKey(self);
+    }
+}
