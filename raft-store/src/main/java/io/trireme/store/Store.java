@@ -134,6 +134,11 @@ public interface Store extends AutoCloseable {
         return new VersionOutcome.Reached(clusterVersion());
     }
 
+    /** Whether this member is unhealthy while others can serve its clients; from memory. */
+    default boolean shouldYield() {
+        return false;
+    }
+
     /** The long operations that this member has in progress; from memory. */
     default List<StoreActivity> activities() {
         return List.of();

@@ -69,10 +69,26 @@ class ArchitectureTest {
                             "io.trireme.store.core");
 
     @ArchTest
+    static final ArchRule theHealthModelIsPure =
+            classes()
+                    .that()
+                    .resideInAPackage("io.trireme.store.health")
+                    .should()
+                    .onlyDependOnClassesThat()
+                    .resideInAnyPackage(
+                            "java.lang..",
+                            "java.util",
+                            "java.util.function",
+                            "java.util.stream",
+                            "io.trireme.store",
+                            "io.trireme.store.core",
+                            "io.trireme.store.health");
+
+    @ArchTest
     static final ArchRule theCoreHasNoClockAndNoThread =
             noClasses()
                     .that()
-                    .resideInAPackage("io.trireme.store.core")
+                    .resideInAnyPackage("io.trireme.store.core", "io.trireme.store.health")
                     .should()
                     .callMethod(System.class, "nanoTime")
                     .orShould()

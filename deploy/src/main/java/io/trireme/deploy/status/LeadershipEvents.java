@@ -86,6 +86,10 @@ final class LeadershipEvents {
                                 "transfer",
                                 "%s transferred the Raft leadership to %s."
                                         .formatted(before.leader(), leader));
+                case UNHEALTHY ->
+                        new EventCause(
+                                "unhealthy",
+                                "%s because %s was unhealthy.".formatted(elected, before.leader()));
                 case PROCESS_EXIT ->
                         new EventCause(
                                 "process-died",

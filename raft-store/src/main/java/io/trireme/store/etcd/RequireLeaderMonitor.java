@@ -36,7 +36,7 @@ final class RequireLeaderMonitor implements AutoCloseable {
             long ledNanos = System.nanoTime();
             boolean told = false;
             while (!closed.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
-                if (store.status().leader().isPresent()) {
+                if (LeaderRequirement.hasLeader(store)) {
                     ledNanos = System.nanoTime();
                     told = false;
                 } else if (!told && System.nanoTime() - ledNanos > LEADERLESS_MAX.toNanos()) {

@@ -29,4 +29,14 @@ public record Health(String self, SortedMap<String, Symptom> unhealthy, boolean 
     public boolean shouldYield() {
         return othersCanServe && unhealthy.containsKey(self);
     }
+
+    /** The explanation for a client that is sent away; empty unless {@link #shouldYield}. */
+    public Optional<String> findYieldReason() {
+        return findOwn()
+                .filter(_ -> othersCanServe)
+                .map(
+                        own ->
+                                "%s is unhealthy (%s); use another server"
+                                        .formatted(self, own.cause()));
+    }
 }

@@ -104,6 +104,11 @@ public abstract class ForwardingStore implements Store {
     }
 
     @Override
+    public boolean shouldYield() {
+        return store.shouldYield();
+    }
+
+    @Override
     public List<StoreActivity> activities() {
         return store.activities();
     }

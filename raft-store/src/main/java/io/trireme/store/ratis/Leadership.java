@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 /** Whether this member leads the group, and how it hands that on or gives it up. */
 final class Leadership {
@@ -36,8 +37,13 @@ final class Leadership {
     private final GroupStatus status;
     private final ClientId client;
     private final PreVote preVote;
+    private final Predicate<String> excluded;
 
-    Leadership(OwnDivision own, GroupStatus status, ClientId client) {
+    /**
+     * @param excluded whether a member is too unhealthy to lead
+     */
+    Leadership(OwnDivision own, GroupStatus status, ClientId client, Predicate<String> excluded) {
+        this.excluded = excluded;
         this.own = own;
         this.status = status;
         this.client = client;
@@ -64,7 +70,7 @@ final class Leadership {
                 return;
             }
             for (RaftPeerId successor : status.successors()) {
-                if (takesPart(successor)) {
+                if (!excluded.test(successor.toString()) && takesPart(successor)) {
                     tell(successor, awaitLeader(successor, limit));
                     return;
                 }
@@ -129,7 +135,8 @@ final class Leadership {
             if (own.get().getRaftConf().getPeer(id) == null) {
                 return new LeadershipOutcome.NoSuchMember();
             }
-            return id.equals(own.server().getId()) || handOn(id, limit)
+            return id.equals(own.server().getId())
+                            || (!excluded.test(successor) && handOn(id, limit))
                     ? new LeadershipOutcome.Moved()
                     : new LeadershipOutcome.NotTaken();
         } catch (IOException e) {

@@ -6,6 +6,7 @@ import io.trireme.store.Members;
 import io.trireme.store.StoreActivity;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.core.StateHead;
+import io.trireme.store.health.Health;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreTimeouts;
 import io.trireme.store.ratis.files.Closing;
@@ -30,6 +31,7 @@ import io.trireme.store.ratis.membership.PeerVersions;
 import io.trireme.store.ratis.membership.ReplicatedMembers;
 import io.trireme.store.ratis.metrics.RatisMetrics;
 import io.trireme.store.ratis.metrics.StoreMetrics;
+import io.trireme.store.ratis.monitor.HealthMonitor;
 import io.trireme.store.ratis.rpc.RaftSettings;
 import io.trireme.store.ratis.rpc.RpcParts;
 import io.trireme.store.ratis.statemachine.StoreStateMachine;
@@ -55,6 +57,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /** The Raft server of this process, and what it knows of the group. */
 final class RaftMember implements AutoCloseable {
@@ -77,6 +80,7 @@ final class RaftMember implements AutoCloseable {
     private final MemberChangeGuard changes;
     private final PeerReports reports;
     private final LeaderHistory history;
+    private final HealthMonitor monitor;
 
     private RaftMember(OwnDivision own, MemberStart start, RpcParts rpc, AutoCloseable metrics) {
         this.own = own;
@@ -103,7 +107,8 @@ final class RaftMember implements AutoCloseable {
         this.reports = rpc.reports();
         this.history = rpc.history();
         this.members = new ReplicatedMembers(admin, channel, status::peers, versions, timeouts);
-        this.leadership = new Leadership(own, status, client);
+        this.leadership = new Leadership(own, status, client, rpc.monitor()::excludes);
+        this.monitor = rpc.monitor();
     }
 
     /**
@@ -233,6 +238,14 @@ final class RaftMember implements AutoCloseable {
         return history;
     }
 
+    void monitorHealth(Consumer<Throwable> onFault) {
+        monitor.start(own, onFault);
+    }
+
+    Health health() {
+        return monitor.health();
+    }
+
     MemberChangeGuard changes() {
         return changes;
     }
@@ -293,6 +306,7 @@ final class RaftMember implements AutoCloseable {
 
     @Override
     public void close() {
+        monitor.close();
         reports.close();
         peers.close();
         Closing.logged(server);

@@ -208,6 +208,7 @@ public final class RatisStore implements Store {
         this.versionWatch = upgrade.watch(config.self(), this::onFault);
         this.participation =
                 MemberBootstrap.start(config, member, proposer::propose, this::onFault);
+        member.monitorHealth(this::onFault);
         this.commits = registry.timer("store.commit");
         this.reads = registry.timer("store.read.barrier");
         this.unaskedStop =
@@ -349,6 +350,7 @@ public final class RatisStore implements Store {
     @Override
     public LeadershipOutcome moveLeadership(String member) {
         serving.require();
+
         return this.member.leadership().moveTo(member, config.timeouts().request());
     }
 
@@ -441,7 +443,12 @@ public final class RatisStore implements Store {
 
     /** Returns the members' health. It never blocks, and needs neither the disk nor a quorum. */
     public Health health() {
-        return Health.initial(config.self());
+        return member.health();
+    }
+
+    @Override
+    public boolean shouldYield() {
+        return health().shouldYield();
     }
 
     /** Returns the channel for status reports between the members' programs. */

@@ -25,7 +25,8 @@ public final class LeaderHistory {
     /** The ways to end a leadership that a follower can observe. */
     public enum Cause {
         TRANSFER,
-        PROCESS_EXIT
+        PROCESS_EXIT,
+        UNHEALTHY
     }
 
     /**

@@ -27,8 +27,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <p>When a connection of the leader ends, its address is tried. Only a refused connection counts:
  * the machine is there and says that nobody listens. A pause, a partition or a lost machine refuses
- * nothing and is left to the timeout, so this never deposes a leader that lives. Raft allows an
- * election at any time, so a wrong guess would cost a moment and break no promise.
+ * nothing and is left to the timeout, or to the health model, which calls {@link #depose}. Raft
+ * allows an election at any time, so a wrong guess would cost a moment and break no promise.
  */
 public final class LeaderLoss {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLoss.class);
@@ -66,12 +66,23 @@ public final class LeaderLoss {
 
     /** To be called when a connection has ended by which a member sent entries or heartbeats. */
     public void connectionEnded(RaftPeerId leader) {
+        replace(leader, LeaderHistory.Cause.PROCESS_EXIT);
+    }
+
+    /** Elects a successor for an unhealthy leader, without its help; never blocks. */
+    public void depose(RaftPeerId leader) {
+        replace(leader, LeaderHistory.Cause.UNHEALTHY);
+    }
+
+    private void replace(RaftPeerId leader, LeaderHistory.Cause cause) {
         if (own != null && looking.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("store-" + self + "-leader-loss").start(() -> look(leader));
+            Thread.ofVirtual()
+                    .name("store-" + self + "-leader-loss")
+                    .start(() -> look(leader, cause));
         }
     }
 
-    private void look(RaftPeerId leader) {
+    private void look(RaftPeerId leader, LeaderHistory.Cause cause) {
         try {
             long seen = signal.changes();
             RaftConfiguration members = own.get().getRaftConf();
@@ -79,11 +90,12 @@ public final class LeaderLoss {
             DivisionInfo now = own.get().getInfo();
             if (peer != null
                     && stands(now.isFollower(), now.getLeaderId(), leader)
-                    && refuses(NetUtils.createSocketAddr(peer.getAddress()), seen)) {
-                history.ended(leader.toString(), LeaderHistory.Cause.PROCESS_EXIT);
+                    && (cause == LeaderHistory.Cause.UNHEALTHY
+                            || refuses(NetUtils.createSocketAddr(peer.getAddress()), seen))) {
+                history.ended(leader.toString(), cause);
                 int turn = new CandidateOrder(own).ahead(leader);
                 signal.await(seen, TimeUnit.MILLISECONDS.toNanos(TURN_MILLIS * turn));
-                elect(leader);
+                elect(leader, cause);
                 retry(leader);
             }
         } catch (InterruptedException e) {
@@ -157,7 +169,7 @@ public final class LeaderLoss {
     }
 
     /** Does nothing once a rival has begun a later term: Ratis would refuse, with a warning. */
-    private void elect(RaftPeerId leader) throws IOException {
+    private void elect(RaftPeerId leader, LeaderHistory.Cause cause) throws IOException {
         RaftServer.Division division = own.get();
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         DivisionInfo now = division.getInfo();
@@ -169,7 +181,10 @@ public final class LeaderLoss {
         LOG.atInfo()
                 .addKeyValue("member", self)
                 .addKeyValue("leader", leader)
-                .log("the leader's process exited; starting an election");
+                .log(
+                        cause == LeaderHistory.Cause.UNHEALTHY
+                                ? "the leader is unhealthy; starting an election"
+                                : "the leader's process exited; starting an election");
         // What a leader sends that hands its leadership on.
         own.server()
                 .startLeaderElection(

@@ -29,6 +29,10 @@ import java.util.function.Supplier;
  * its service loader; each member attaches its own under its id.
  */
 public final class RatisMetrics extends MetricRegistries {
+    /** Ends the name of the timer of each kind of task that Ratis' log worker runs. */
+    private static final String LOG_TASK_SUFFIX =
+            SegmentedRaftLogMetrics.RAFT_LOG_TASK_EXECUTION_TIME.formatted("");
+
     private final Map<String, StoreMetrics> targets = new ConcurrentHashMap<>();
     private final Map<MetricRegistryInfo, RatisMetricRegistry> registries =
             new ConcurrentHashMap<>();
@@ -149,22 +153,24 @@ public final class RatisMetrics extends MetricRegistries {
         @Override
         public Timekeeper timer(String name) {
             Timer timer = orDetached(() -> target.timer(prefix + name), Timer::new);
-            Optional<DurationHistogram> histogram = histogram(name);
+            boolean logSync = name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME);
+            boolean logTask = name.endsWith(LOG_TASK_SUFFIX);
             return () -> {
                 Timer.Context context = timer.time();
+                if (logTask) {
+                    metrics.logProgress().taskStarted();
+                }
                 return () -> {
                     long nanos = context.stop();
-                    histogram.ifPresent(known -> known.observe(nanos));
+                    if (logTask) {
+                        metrics.logProgress().taskFinished();
+                    } else if (logSync) {
+                        metrics.logSync().observe(nanos);
+                        metrics.logProgress().synced(nanos);
+                    }
                     return nanos;
                 };
             };
-        }
-
-        /** Where a timer is counted under etcd's name, if it has one there. */
-        private Optional<DurationHistogram> histogram(String name) {
-            return name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME)
-                    ? Optional.of(metrics.logSync())
-                    : Optional.empty();
         }
 
         @Override

@@ -30,6 +30,7 @@ public final class StoreMetrics {
     private final MetricRegistry registry;
     private final IntSupplier watches;
     private final Supplier<DiskSpace> disk;
+    private final LogProgress logProgress = new LogProgress();
     private final LongAdder leaderChanges = new LongAdder();
     private final LongAdder proposalsPending = new LongAdder();
     private final LongAdder proposalsFailed = new LongAdder();
@@ -112,6 +113,10 @@ public final class StoreMetrics {
     /** The latency of each proposal of this member that was applied. */
     public DurationHistogram proposals() {
         return proposals;
+    }
+
+    public LogProgress logProgress() {
+        return logProgress;
     }
 
     /** Each fsync of the Raft log. */

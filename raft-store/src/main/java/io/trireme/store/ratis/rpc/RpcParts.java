@@ -12,6 +12,7 @@ import io.trireme.store.ratis.membership.MemberChangeGuard;
 import io.trireme.store.ratis.membership.PeerReports;
 import io.trireme.store.ratis.membership.PeerVersions;
 import io.trireme.store.ratis.metrics.StoreMetrics;
+import io.trireme.store.ratis.monitor.HealthMonitor;
 import io.trireme.store.ratis.transport.PeerClient;
 import io.trireme.store.ratis.transport.PeerProtocol;
 import io.trireme.store.ratis.transport.PeerTls;
@@ -38,6 +39,7 @@ public record RpcParts(
         PeerVersions versions,
         PeerReports reports,
         LeaderHistory history,
+        HealthMonitor monitor,
         StoreMetrics metrics) {
     private static final String KEY = RpcParts.class.getName();
 
@@ -55,13 +57,14 @@ public record RpcParts(
         PeerTls tls = readTls(config);
         var peers = new PeerClient(tls, PeerProtocol.messageBytesMax(config.limits()));
         var versions = new PeerVersions(config, peers, version, founder);
+        var leaderLoss = new LeaderLoss(config, signal, history);
         return new RpcParts(
                 config,
                 tls,
                 peers,
                 new Followers(config.timeouts().electionTimeoutMin()),
                 signal,
-                new LeaderLoss(config, signal, history),
+                leaderLoss,
                 new GroupCommit(
                         PeerProtocol.groupId(config),
                         config.limits(),
@@ -70,6 +73,7 @@ public record RpcParts(
                 versions,
                 new PeerReports(config, tls, version),
                 history,
+                new HealthMonitor(config, tls, metrics.logProgress(), history, leaderLoss),
                 metrics);
     }
 

@@ -14,6 +14,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.GroupInfoReply;
@@ -51,17 +53,14 @@ final class ServedCalls {
     Routes routes() {
         return new Routes(this::ended)
                 .add(Calls.APPEND_ENTRIES, this::appendEntries)
-                .add(
-                        Calls.REQUEST_VOTE,
-                        request ->
-                                completedFuture(
-                                        addressee(request.getServerRequest()).requestVote(request)))
+                .add(Calls.REQUEST_VOTE, this::requestVote)
                 .add(Calls.INSTALL_SNAPSHOT, this::installSnapshot)
                 .add(Calls.START_ELECTION, this::startElection)
                 .add(Calls.PROPOSE, request -> parts.commits().serve(server, request))
                 .add(Calls.STANDING, this::standing)
                 .add(Calls.VERSION, member -> completedFuture(parts.versions().report(member)))
                 .add(Calls.REPORT, request -> completedFuture(parts.reports().report(request)))
+                .add(Calls.HEALTH, request -> completedFuture(parts.monitor().respond(request)))
                 .add(Calls.LIST_GROUPS, this::groups)
                 .add(Calls.DESCRIBE_GROUP, this::describe)
                 .add(Calls.CHANGE_MEMBERS, request -> parts.changes().change(server, request))
@@ -71,8 +70,30 @@ final class ServedCalls {
     private CompletableFuture<AppendEntriesReplyProto> appendEntries(
             AppendEntriesRequestProto request) throws IOException {
         requireAddressee(request.getServerRequest());
+        requireEligible(request.getServerRequest(), request.getLeaderTerm());
         leader = request.getServerRequest().getRequestorId();
         return guard.appendEntries(request).thenApply(this::recordContact);
+    }
+
+    private CompletableFuture<RequestVoteReplyProto> requestVote(RequestVoteRequestProto request)
+            throws IOException {
+        requireAddressee(request.getServerRequest());
+        requireEligible(request.getServerRequest(), request.getCandidateTerm());
+        return completedFuture(server.requestVote(request));
+    }
+
+    /**
+     * Rejects an unhealthy leader or candidate, which is safe because Raft allows any message to be
+     * lost. A request of an earlier term passes, so that its sender learns the current one.
+     */
+    private void requireEligible(RaftRpcRequestProto request, long term) throws IOException {
+        String sender = request.getRequestorId().toStringUtf8();
+        if (parts.monitor().excludes(sender)) {
+            RaftGroupId group = ProtoUtils.toRaftGroupId(request.getRaftGroupId());
+            if (term >= server.getDivision(group).getInfo().getCurrentTerm()) {
+                throw new IOException(sender + " is unhealthy and must not lead");
+            }
+        }
     }
 
     private AppendEntriesReplyProto recordContact(AppendEntriesReplyProto reply) {

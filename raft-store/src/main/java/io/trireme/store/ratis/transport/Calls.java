@@ -1,6 +1,7 @@
 package io.trireme.store.ratis.transport;
 
 import io.trireme.store.Bytes;
+import io.trireme.store.health.HealthMessage;
 import io.trireme.store.ratis.transport.Call.Codec;
 
 import org.apache.ratis.client.impl.ClientProtoUtils;
@@ -136,6 +137,13 @@ public final class Calls {
                     12,
                     new Codec<>(Bytes::array, Bytes::wrap),
                     new Codec<>(Bytes::array, Bytes::wrap));
+
+    /** A health probe. Older builds reject it and keep the connection (decision 0041). */
+    public static final Call<HealthMessage, HealthMessage> HEALTH =
+            new Call<>(
+                    13,
+                    new Codec<>(HealthMessage::encode, HealthMessage::decode),
+                    new Codec<>(HealthMessage::encode, HealthMessage::decode));
 
     private Calls() {}
 

@@ -102,10 +102,16 @@ final class ConnectionPool implements AutoCloseable {
         if (!busy.remove(connection, exchange)) {
             return List.of();
         }
-        List<Connection> suspect = new ArrayList<>(idle);
-        idle.clear();
+        List<Connection> suspect = takeIdle();
         suspect.add(connection);
         return suspect;
+    }
+
+    /** Removes the idle connections, which the caller must close. */
+    synchronized List<Connection> takeIdle() {
+        List<Connection> taken = new ArrayList<>(idle);
+        idle.clear();
+        return taken;
     }
 
     private void openAnother() {

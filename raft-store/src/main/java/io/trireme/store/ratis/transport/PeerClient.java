@@ -51,6 +51,14 @@ public final class PeerClient implements AutoCloseable {
         return Deadlines.limit(reply, limit.toNanos());
     }
 
+    /** Closes the idle connections to an address, so that the next call needs a new one. */
+    public void closeIdle(String address) {
+        ConnectionPool pool = pools.get(address);
+        if (pool != null) {
+            pool.takeIdle().forEach(Connection::close);
+        }
+    }
+
     /** The member's TLS settings, which its listener shares. */
     public PeerTls tls() {
         return tls;

@@ -1,0 +1,73 @@
+package io.trireme.store.health;
+
+import io.trireme.store.health.HealthReport.Link;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** A member's knowledge of one peer: the results of its probes, and the peer's latest report. */
+final class PeerState {
+    /** A report is used for this long, and a peer without one is then silent. */
+    private static final long SILENCE_MILLIS = 1_500;
+
+    private static final int ROUND_TRIPS = 24;
+
+    private record Received(HealthReport report, long createdMillis) {}
+
+    private final RecentSamples roundTrips = new RecentSamples(ROUND_TRIPS);
+    private OptionalLong waitingSince = OptionalLong.empty();
+    private boolean rejected;
+    private Optional<Received> direct = Optional.empty();
+    private Optional<Received> newest = Optional.empty();
+
+    void probeSent(long now) {
+        waitingSince = OptionalLong.of(waitingSince.orElse(now));
+    }
+
+    /** A failed probe adds no sample, so that one long outage does not pass for a lossy link. */
+    void probeSucceeded(long roundTripMillis) {
+        roundTrips.add(roundTripMillis);
+        waitingSince = OptionalLong.empty();
+        rejected = false;
+    }
+
+    void probeFailed(boolean rejected) {
+        this.rejected = rejected;
+    }
+
+    void received(HealthReport report, boolean relayed, long now) {
+        long created = now - report.ageMillis();
+        var received = Optional.of(new Received(report, created));
+        if (!relayed) {
+            direct = received;
+        }
+        if (!relayed || newest.map(known -> known.createdMillis() < created).orElse(true)) {
+            newest = received;
+        }
+    }
+
+    Link link(long now) {
+        return new Link(now - waitingSince.orElse(now), roundTrips.reachedBy(ROUND_TRIPS / 4));
+    }
+
+    Optional<HealthReport> findReport(long now) {
+        return fresh(newest, now);
+    }
+
+    /** Only these are relayed, so that an old report cannot circulate. */
+    Optional<HealthReport> findDirectReport(long now) {
+        return fresh(direct, now);
+    }
+
+    private static Optional<HealthReport> fresh(Optional<Received> received, long now) {
+        return received.map(one -> one.report().withAge(now - one.createdMillis()))
+                .filter(report -> report.ageMillis() <= SILENCE_MILLIS);
+    }
+
+    /** Whether probes time out, and no other member has news of the peer either. */
+    boolean isSilent(long now) {
+        return !rejected
+                && now - waitingSince.orElse(now) >= SILENCE_MILLIS
+                && findReport(now).isEmpty();
+    }
+}

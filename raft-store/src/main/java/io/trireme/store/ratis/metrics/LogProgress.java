@@ -1,0 +1,46 @@
+package io.trireme.store.ratis.metrics;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.trireme.store.health.RecentSamples;
+
+/** The progress of the thread that writes the Raft log. Readers never wait for the disk. */
+public final class LogProgress {
+    /** Older syncs say nothing about the disk's present speed. */
+    private static final long SAMPLE_MILLIS_MAX = 30_000;
+
+    private static final int SYNCS = 5;
+
+    private final RecentSamples syncs = new RecentSamples(SYNCS);
+    private boolean busy;
+    private long taskNanos = System.nanoTime();
+
+    synchronized void taskStarted() {
+        busy = true;
+        taskNanos = System.nanoTime();
+    }
+
+    synchronized void taskFinished() {
+        busy = false;
+    }
+
+    /** A task may sync several times, and each sync is progress. */
+    synchronized void synced(long nanos) {
+        syncs.add(NANOSECONDS.toMillis(nanos));
+        taskNanos = System.nanoTime();
+    }
+
+    /** The age of the running write, sync, roll, truncation or purge; zero if none runs. */
+    public synchronized long stallMillis() {
+        return busy ? ageMillis() : 0;
+    }
+
+    /** The median of the recent syncs. */
+    public synchronized long syncMillis() {
+        return ageMillis() > SAMPLE_MILLIS_MAX ? 0 : syncs.reachedBy(SYNCS / 2 + 1);
+    }
+
+    private long ageMillis() {
+        return NANOSECONDS.toMillis(System.nanoTime() - taskNanos);
+    }
+}

@@ -1,0 +1,118 @@
+package io.trireme.store.ratis.monitor;
+
+import io.trireme.store.health.HealthMessage;
+import io.trireme.store.health.HealthModel;
+import io.trireme.store.ratis.config.StoreConfig;
+import io.trireme.store.ratis.transport.Calls;
+import io.trireme.store.ratis.transport.PeerClient;
+import io.trireme.store.ratis.transport.PeerProtocol;
+import io.trireme.store.ratis.transport.PeerTls;
+
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
+import org.apache.ratis.util.JavaUtils;
+
+import java.io.IOException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Exchanges health reports with the other members, one probe at a time for each. Probes have their
+ * own connections, because a call that times out closes the idle connections of its pool.
+ */
+final class PeerProbes implements AutoCloseable {
+    private static final Duration PROBE_LIMIT = Duration.ofSeconds(2);
+
+    /** Connections are replaced, to find a peer that accepts no new ones. */
+    private static final Duration CONNECTION_AGE_MAX = Duration.ofSeconds(15);
+
+    /** The same while another member cannot reach that peer. */
+    private static final Duration SUSPECT_CONNECTION_AGE_MAX = Duration.ofSeconds(2);
+
+    private final StoreConfig config;
+    private final PeerClient client;
+    private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
+
+    /** By address; used by the monitor's thread alone. */
+    private final Map<String, Long> connectedNanos = new HashMap<>();
+
+    /** Guarded by itself. */
+    private final HealthModel model;
+
+    PeerProbes(StoreConfig config, PeerTls tls, HealthModel model) {
+        this.config = config;
+        this.client = new PeerClient(tls, PeerProtocol.messageBytesMax(config.limits()));
+        this.model = model;
+    }
+
+    void probe(String peer, String address) {
+        if (!inFlight.add(peer)) {
+            return;
+        }
+        Duration ageMax;
+        synchronized (model) {
+            model.probeSent(peer);
+            ageMax =
+                    model.othersCannotReach(peer) ? SUSPECT_CONNECTION_AGE_MAX : CONNECTION_AGE_MAX;
+        }
+        long start = System.nanoTime();
+        if (start - connectedNanos.computeIfAbsent(address, _ -> start) > ageMax.toNanos()) {
+            connectedNanos.put(address, start);
+            client.closeIdle(address);
+        }
+        var _ =
+                client.begin(address, Calls.HEALTH, message(), PROBE_LIMIT)
+                        .whenComplete(
+                                (response, failure) -> finished(peer, start, response, failure));
+    }
+
+    private void finished(String peer, long start, HealthMessage response, Throwable failure) {
+        long millis = Duration.ofNanos(System.nanoTime() - start).toMillis();
+        Throwable cause = failure == null ? null : JavaUtils.unwrapCompletionException(failure);
+        synchronized (model) {
+            if (cause == null && response.sender().equals(peer)) {
+                model.probeSucceeded(peer, millis);
+                model.received(peer, response.reports());
+            } else if (cause instanceof IOException e && Calls.HEALTH.isUnknownTo(e)) {
+                // An older build is reachable, and has no report.
+                model.probeSucceeded(peer, millis);
+            } else {
+                model.probeFailed(peer, !isSilence(cause));
+            }
+        }
+        inFlight.remove(peer);
+    }
+
+    private static boolean isSilence(Throwable cause) {
+        return cause instanceof TimeoutException
+                || cause instanceof TimeoutIOException
+                || cause instanceof SocketTimeoutException
+                || cause instanceof NoRouteToHostException;
+    }
+
+    HealthMessage respond(HealthMessage request) throws IOException {
+        if (!request.cluster().equals(config.clusterId())) {
+            throw new IOException(config.self() + " is a member of another cluster");
+        }
+        synchronized (model) {
+            model.received(request.sender(), request.reports());
+        }
+        return message();
+    }
+
+    private HealthMessage message() {
+        synchronized (model) {
+            return new HealthMessage(config.clusterId(), config.self(), model.reports());
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
