@@ -226,6 +226,7 @@ public final class ControlPlane implements AutoCloseable {
                 .addKeyValue("raft", config.raftBind())
                 .log("API server started");
 
+        api.followHealth(store::health);
         certificates.onChange(config.apiCertificate(), api::reloadTls);
         parts.add(certificates).start();
         monitor.start(api::failingChecks);

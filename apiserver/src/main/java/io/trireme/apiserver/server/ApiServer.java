@@ -24,6 +24,7 @@ import io.trireme.apiserver.routes.Router;
 import io.trireme.apiserver.tokens.BootstrapTokens;
 import io.trireme.serving.ClientCertificates;
 import io.trireme.serving.http.HttpServer;
+import io.trireme.store.health.Health;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -39,12 +40,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A running API server, with one TLS port and a handler for in-process callers. */
 public final class ApiServer implements AutoCloseable {
+    /** A header of {@code /readyz}: the number of servers that this one finds unhealthy, if any. */
+    public static final String UNHEALTHY_SERVERS = "Trireme-Unhealthy-Servers";
+
     private final RequestChain chain;
+    private final HealthGate gate;
     private final Auditor auditor;
     private final ExternalAuthentication authentication;
     private final List<PolicyBootstrap> bootstraps;
@@ -132,6 +138,9 @@ public final class ApiServer implements AutoCloseable {
                         .toList();
         this.flowControl = new FlowControlMaintenance(parts.objects());
         this.failures = failures;
+        this.gate =
+                new HealthGate(
+                        chain, failures, parts.metrics().counter("apiserver.unhealthy.rejections"));
     }
 
     /**
@@ -152,7 +161,7 @@ public final class ApiServer implements AutoCloseable {
             server.http =
                     HttpServer.open(
                             config.http(),
-                            new PublicFilesHandler(files, server.chain),
+                            new PublicFilesHandler(files, server.gate),
                             server.failures,
                             parts.clock(),
                             parts.metrics());
@@ -268,6 +277,11 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
+    /** From now on, sends network clients away while this server is unhealthy. Call it once. */
+    public void followHealth(Supplier<Health> health) {
+        gate.start(health, http::endWatches);
+    }
+
     /** The listen address, with the bound port. */
     public InetSocketAddress address() {
         return http.address();
@@ -289,6 +303,7 @@ public final class ApiServer implements AutoCloseable {
     @Override
     public void close() {
         stopping = true;
+        gate.close();
         bootstraps.forEach(PolicyBootstrap::close);
         flowControl.close();
         if (http != null) {

@@ -237,9 +237,17 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
         try {
             RequestHandler.Target target =
                     answer -> {
+                        boolean last =
+                                answer.headers()
+                                        .first("Connection")
+                                        .filter("close"::equals)
+                                        .isPresent();
+                        if (last) {
+                            reply.retireConnection();
+                        }
                         // Asked as late as can be: a client that is not told sends its next
                         // request to a connection that is about to be closed.
-                        goesOn[0] = !http1 || connectionGoesOn(whole);
+                        goesOn[0] = !http1 || (!last && connectionGoesOn(whole));
                         var framing = new ReplySender.Framing(whole.chunkedReply(), goesOn[0]);
                         server.sender().send(request, answer, framing, reply);
                     };
@@ -264,7 +272,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             }
             server.bodyBudget().release(whole.reservedBytes());
             server.exchanges().ended(reply);
-            boolean goOn = sent && goesOn[0];
+            boolean goOn = sent && goesOn[0] && !reply.isConnectionRetired();
             ctx.executor().execute(() -> ended(ctx, goOn));
         }
     }

@@ -54,6 +54,10 @@ final class Exchanges {
         List.copyOf(running).forEach(ReplyChannel::drain);
     }
 
+    void endWatches() {
+        running.forEach(ReplyChannel::endWatch);
+    }
+
     /** Waits until no exchange runs, at most so long. */
     synchronized boolean awaitEnd(Duration limit) throws InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();

@@ -240,6 +240,11 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
+    /** Ends the responses that wait for events, and makes their clients reconnect. */
+    public void endWatches() {
+        parts.exchanges().endWatches();
+    }
+
     /**
      * Stops to listen, tells HTTP/2 clients to go (GOAWAY), ends what waits for events, waits a
      * bounded time for the rest, then cuts it off. May be called twice.

@@ -14,6 +14,10 @@ import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http2.DefaultHttp2GoAwayFrame;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2FrameCodec;
+import io.netty.handler.codec.http2.Http2StreamChannel;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -60,6 +64,8 @@ final class ReplyChannel {
      * only through a further thread of the JVM.
      */
     private CountDownLatch capacitySignal;
+
+    private volatile boolean retired;
 
     ReplyChannel(Channel channel, Duration stallMax) {
         this.channel = channel;
@@ -242,6 +248,37 @@ final class ReplyChannel {
         }
         signalWriters();
         start(action);
+    }
+
+    /** As {@link #drain}, and a client whose response ends that way needs a new connection. */
+    void endWatch() {
+        synchronized (this) {
+            if (closeAction == null) {
+                return;
+            }
+        }
+        retireConnection();
+        drain();
+    }
+
+    /** Allows no further request on the connection. Running ones may finish. */
+    void retireConnection() {
+        retired = true;
+        if (channel instanceof Http2StreamChannel) {
+            Channel connection = channel.parent();
+            connection.eventLoop().execute(() -> goAway(connection));
+        }
+    }
+
+    boolean isConnectionRetired() {
+        return retired;
+    }
+
+    private static void goAway(Channel connection) {
+        var codec = connection.pipeline().get(Http2FrameCodec.class);
+        if (codec != null && !codec.connection().goAwaySent()) {
+            var _ = connection.writeAndFlush(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR));
+        }
     }
 
     private Runnable takeAction() {

@@ -1,0 +1,101 @@
+package io.trireme.apiserver.server;
+
+import com.codahale.metrics.Counter;
+
+import io.trireme.apiserver.ApiReply;
+import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.http.StatusReplies;
+import io.trireme.serving.http.RequestHandler;
+import io.trireme.store.StoreException;
+import io.trireme.store.health.Health;
+import io.trireme.store.health.HealthModel;
+import io.trireme.store.health.Symptom;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Moves network clients away from an unhealthy server: it ends their watches, rejects their API
+ * requests, and makes them reconnect. Health checks, metrics and status are still served. It comes
+ * before authentication, which may need the store.
+ */
+final class HealthGate implements RequestHandler, AutoCloseable {
+    /** A client may come back to this server with a new watch. */
+    private static final Duration END_WATCHES_EVERY = Duration.ofSeconds(10);
+
+    private final RequestHandler api;
+    private final StatusReplies failures;
+    private final Counter rejected;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("health-gate").factory());
+    private volatile Supplier<Health> health = () -> Health.initial("");
+
+    /** Used by the timer alone. */
+    private long endWatchesNanos = System.nanoTime();
+
+    HealthGate(RequestHandler api, StatusReplies failures, Counter rejected) {
+        this.api = api;
+        this.failures = failures;
+        this.rejected = rejected;
+    }
+
+    void start(Supplier<Health> health, Runnable endWatches) {
+        this.health = health;
+        var _ =
+                timer.scheduleWithFixedDelay(
+                        () -> check(endWatches), 0, HealthModel.STEP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void check(Runnable endWatches) {
+        long now = System.nanoTime();
+        if (!mayBeStale(health.get())) {
+            endWatchesNanos = now;
+        } else if (now - endWatchesNanos >= 0) {
+            endWatchesNanos = now + END_WATCHES_EVERY.toNanos();
+            endWatches.run();
+        }
+    }
+
+    /** A server that is cut off cannot know whether the others have a quorum. */
+    private static boolean mayBeStale(Health health) {
+        return health.shouldYield()
+                || health.findOwn().filter(own -> own.kind() == Symptom.Kind.NETWORK).isPresent();
+    }
+
+    @Override
+    public void handle(ApiRequest request, Target target) throws IOException, InterruptedException {
+        Health now = health.get();
+        if (now.shouldYield() && request.path().startsWith("/api")) {
+            rejected.inc();
+            var failure = new StoreException.Unavailable(now.findYieldReason().orElseThrow());
+            target.send(with(failures.of(failure, request), "Connection", "close"));
+        } else if (!now.unhealthy().isEmpty() && request.path().equals("/readyz")) {
+            String count = Integer.toString(now.unhealthy().size());
+            api.handle(
+                    request, reply -> target.send(with(reply, ApiServer.UNHEALTHY_SERVERS, count)));
+        } else {
+            api.handle(request, target);
+        }
+    }
+
+    private static ApiReply with(ApiReply reply, String header, String value) {
+        return reply instanceof ApiReply.Full full
+                ? new ApiReply.Full(full.status(), full.headers().and(header, value), full.body())
+                : reply;
+    }
+
+    @Override
+    public boolean takesBodyAsItComes(String target) {
+        return api.takesBodyAsItComes(target);
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}
