@@ -1,6 +1,6 @@
 <!-- A server in the foreground, or under systemd, which keeps and rotates what it prints. -->
 <configuration>
-  <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
+  <appender name="console" class="io.trireme.deploy.logging.NonBlockingConsoleAppender">
     <encoder><pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{20} %msg %kvp%n</pattern></encoder>
   </appender>
   <include resource="logback-levels.xml"/>

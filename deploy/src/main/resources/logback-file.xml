@@ -1,6 +1,6 @@
 <!-- A server that `trireme up` started: a file of at most 10 MiB and three older ones. -->
 <configuration>
-  <appender name="file" class="ch.qos.logback.core.rolling.RollingFileAppender">
+  <appender name="file" class="io.trireme.deploy.logging.NonBlockingFileAppender">
     <file>${trireme.log.file}</file>
     <rollingPolicy class="ch.qos.logback.core.rolling.FixedWindowRollingPolicy">
       <fileNamePattern>${trireme.log.file}.%i</fileNamePattern>

@@ -1,6 +1,6 @@
 <!-- As logback-console.xml, but for collectors of logs: each entry is one line of JSON, its stack trace too. -->
 <configuration>
-  <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
+  <appender name="console" class="io.trireme.deploy.logging.NonBlockingConsoleAppender">
     <encoder class="ch.qos.logback.classic.encoder.JsonEncoder">
       <withSequenceNumber>false</withSequenceNumber>
       <withNanoseconds>false</withNanoseconds>
