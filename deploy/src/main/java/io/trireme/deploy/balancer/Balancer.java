@@ -194,6 +194,9 @@ public final class Balancer implements AutoCloseable {
                 failures = answer.health() == Health.READY ? 0 : failures + 1;
                 if (failures == 0) {
                     cameIn(backend, answer);
+                } else if (answer.health() == Health.SILENT && isSilenceConfirmed(backend)) {
+                    wentOut(backend, answer);
+                    backend.closeConnections();
                 } else if (failures >= FAILURES_UNTIL_OUT) {
                     wentOut(backend, answer);
                 }
@@ -206,6 +209,23 @@ public final class Balancer implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /**
+     * Whether a ready server misses one more peer than the other backends explain. A backend that
+     * is only busy still responds to its peers, and its clients should wait for their responses.
+     */
+    private boolean isSilenceConfirmed(Backend silent) {
+        if (silent.health() != Health.READY && silent.connectionCount() == 0) {
+            return false;
+        }
+        List<Backend> ready =
+                backends.stream()
+                        .filter(other -> !other.equals(silent) && other.health() == Health.READY)
+                        .toList();
+        int missing = backends.size() - ready.size();
+        return ready.stream()
+                .anyMatch(other -> probe.probe(other.address()).unhealthyServers() >= missing);
     }
 
     private void cameIn(Backend backend, ReadinessProbe.Answer answer) {

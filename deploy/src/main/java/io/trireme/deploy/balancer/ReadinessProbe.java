@@ -1,11 +1,13 @@
 package io.trireme.deploy.balancer;
 
+import io.trireme.apiserver.server.ApiServer;
 import io.trireme.deploy.config.HostPort;
 
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -15,6 +17,10 @@ import javax.net.ssl.SSLSocket;
  * time: a process that accepts but no longer answers must be found out.
  */
 final class ReadinessProbe {
+    private static final int RESPONSE_BYTES_MAX = 2_048;
+    private static final Pattern UNHEALTHY =
+            Pattern.compile("(?im)^" + ApiServer.UNHEALTHY_SERVERS + ": (\\d{1,3})");
+
     private final SSLContext tls;
     private final Duration limit;
 
@@ -27,9 +33,12 @@ final class ReadinessProbe {
      * What a server answered.
      *
      * @param reason why it is not ready, empty when it is
+     * @param unhealthyServers how many servers it finds unhealthy
      */
-    record Answer(Health health, String reason) {
-        static final Answer READY = new Answer(Health.READY, "");
+    record Answer(Health health, String reason, int unhealthyServers) {
+        Answer(Health health, String reason) {
+            this(health, reason, 0);
+        }
     }
 
     Answer probe(HostPort address) {
@@ -55,7 +64,15 @@ final class ReadinessProbe {
                         new String(
                                 socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
                 if (status.endsWith(" 200")) {
-                    return Answer.READY;
+                    var rest =
+                            new String(
+                                    socket.getInputStream().readNBytes(RESPONSE_BYTES_MAX),
+                                    StandardCharsets.US_ASCII);
+                    var header = UNHEALTHY.matcher(rest);
+                    return new Answer(
+                            Health.READY,
+                            "",
+                            header.find() ? Integer.parseInt(header.group(1)) : 0);
                 }
                 return status.isEmpty()
                         ? new Answer(Health.SILENT, "closed the connection without a response")

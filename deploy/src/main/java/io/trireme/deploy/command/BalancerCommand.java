@@ -27,7 +27,7 @@ import javax.net.ssl.SSLContext;
         mixinStandardHelpOptions = true)
 public final class BalancerCommand implements Callable<Integer> {
     private static final Logger log = LoggerFactory.getLogger(BalancerCommand.class);
-    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(700);
 
     @Option(names = "--bind", required = true, paramLabel = "HOST:PORT", description = "address")
     private String bind;

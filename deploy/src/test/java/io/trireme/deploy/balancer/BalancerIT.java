@@ -95,6 +95,14 @@ final class BalancerIT {
             return answer();
         }
 
+        boolean echoes() {
+            try {
+                return ask("x").endsWith(":x");
+            } catch (IOException _) {
+                return false;
+            }
+        }
+
         void say(String text) throws IOException {
             socket.getOutputStream().write((text + "\n").getBytes(StandardCharsets.US_ASCII));
         }
@@ -198,6 +206,29 @@ final class BalancerIT {
             try (var connection = new Connection()) {
                 assertEquals("one:x", connection.ask("x"));
             }
+        }
+    }
+
+    /** A client that keeps talking would otherwise stay for half a minute. */
+    @Test
+    void silentBackendLosesBusyConnectionsOnlyIfItsPeersMissItToo() throws IOException {
+        one.becomeReady(false);
+        awaitReady(1);
+        try (var busy = new Connection()) {
+            assertEquals("two:a", busy.ask("a"));
+            one.becomeReady(true);
+            awaitReady(2);
+            two.becomeSilent();
+            await().atMost(LIMIT)
+                    .until(
+                            () ->
+                                    busy.ask("b").equals("two:b")
+                                            && balancer.describe().getLast().contains("not ready"));
+            assertEquals("two:c", busy.ask("c"));
+
+            one.reportUnhealthyPeer();
+
+            await().atMost(InFlightTracker.TALK_MAX.dividedBy(2)).until(() -> !busy.echoes());
         }
     }
 

@@ -26,6 +26,7 @@ final class FakeApiServer implements AutoCloseable {
     private final Thread acceptor;
     private volatile boolean ready = true;
     private volatile boolean silent;
+    private volatile String headers = "";
     private final Semaphore slowAnswers = new Semaphore(0);
     private final List<Socket> unanswered = new ArrayList<>();
 
@@ -49,6 +50,10 @@ final class FakeApiServer implements AutoCloseable {
     /** From now on accepts connections and says nothing, like a stopped process. */
     void becomeSilent() {
         silent = true;
+    }
+
+    void reportUnhealthyPeer() {
+        headers = "trireme-unhealthy-servers: 1\r\n";
     }
 
     void answerSlowOne() {
@@ -80,7 +85,7 @@ final class FakeApiServer implements AutoCloseable {
                                         socket.getInputStream(), StandardCharsets.US_ASCII))) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 if (line.startsWith("GET /readyz")) {
-                    write(socket, ready ? "HTTP/1.1 200 OK\r\n" : "HTTP/1.1 503 No\r\n");
+                    write(socket, ready ? "HTTP/1.1 200 OK\r\n" + headers : "HTTP/1.1 503 No\r\n");
                     return;
                 }
                 if (line.startsWith(SLOW)) {
