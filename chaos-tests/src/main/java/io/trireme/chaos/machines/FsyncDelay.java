@@ -29,6 +29,11 @@ public final class FsyncDelay {
         AtomicText.write(file, perFsync.toMillis() + "\n");
     }
 
+    /** Each fsync fails with EIO until a delay is set. */
+    public void fail() throws IOException {
+        set(Duration.ofMillis(-1));
+    }
+
     /** What a process that is to be slowed down is started with. */
     public Preload preload() {
         return new Preload(library, "TRIREME_TEST_FSYNC_MILLIS", file);

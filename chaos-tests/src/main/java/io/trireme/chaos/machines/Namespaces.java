@@ -85,6 +85,16 @@ final class Namespaces implements AutoCloseable {
         neighbour(from, to, hardware(to));
     }
 
+    /** Replaces the nftables rules for the packets that one namespace gets from the others. */
+    void filter(int index, List<String> rules) throws InterruptedException {
+        var script =
+                new StringBuilder(
+                        "flush ruleset; add table ip fault; add chain ip fault in { type filter hook input priority 0; }");
+        rules.forEach(rule -> script.append("; add rule ip fault in iifname eth0 ").append(rule));
+        Shell.require(
+                "packets cannot be filtered", "ip netns exec " + name(index) + " nft " + script);
+    }
+
     private void neighbour(int from, int to, String hardware) throws InterruptedException {
         Shell.require(
                 WHAT,

@@ -33,6 +33,12 @@ public final class ServerReport implements AutoCloseable {
         return LogSyncs.parse(new String(get("/metrics").body(), UTF_8));
     }
 
+    /** The body of its response to a linearizable read if that fails, and otherwise empty. */
+    public String rejection() throws InterruptedException {
+        var response = transport.call(ApiCall.get("/api/v1/namespaces"));
+        return response.success() ? "" : new String(response.body(), UTF_8);
+    }
+
     private ApiResponse get(String path) throws InterruptedException {
         var response = transport.call(ApiCall.get(path));
         if (!response.success()) {

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Servers as on machines of their own. Not for several threads at once, except the access and the
@@ -290,6 +291,22 @@ public final class StoreCluster implements AutoCloseable {
 
     public void heal(String from, String to) throws InterruptedException {
         namespaces.orElseThrow().heal(index(from), index(to));
+    }
+
+    /**
+     * Replaces the nftables rules for packets from other servers; {@code $raft} is the peer port.
+     */
+    public void filterPeers(String server, String... rules) throws InterruptedException {
+        String port = Integer.toString(machine(server).raftPort());
+        namespaces
+                .orElseThrow()
+                .filter(
+                        index(server),
+                        Stream.of(rules).map(rule -> rule.replace("$raft", port)).toList());
+    }
+
+    public CpuLimit limitCpu(String server, int percent) throws IOException {
+        return CpuLimit.apply(running.get(server).pid(), percent);
     }
 
     /** Mends whatever was cut. */
