@@ -7,29 +7,22 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
- * Asks what is known of the other candidates, and waits for the present holder to exit or go
- * silent. Should that fail, nothing is known. Used by the elector's thread only.
+ * Asks what is known of the other candidates, and waits for the present holder to exit, go silent
+ * or turn unhealthy. Should that fail, nothing is known. Used by the elector's thread only.
  */
 final class HolderWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HolderWatch.class);
 
     private final Rivals rivals;
-    private final Consumer<String> ended;
-    private final Consumer<String> silent;
+    private final Notices notices;
     private String followed = "";
     private List<Thread> threads = List.of();
 
-    /**
-     * @param ended told of the identity whose process has ended, on another thread
-     * @param silent likewise, each time that the holder stops responding
-     */
-    HolderWatch(Rivals rivals, Consumer<String> ended, Consumer<String> silent) {
+    HolderWatch(Rivals rivals, Notices notices) {
         this.rivals = requireNonNull(rivals, "rivals");
-        this.ended = requireNonNull(ended, "ended");
-        this.silent = requireNonNull(silent, "silent");
+        this.notices = requireNonNull(notices, "notices");
     }
 
     /**
@@ -45,7 +38,8 @@ final class HolderWatch implements AutoCloseable {
             threads =
                     List.of(
                             start("holder-", identity, this::reportEnd),
-                            start("holder-silence-", identity, this::reportSilences));
+                            start("holder-silence-", identity, this::reportSilences),
+                            start("holder-health-", identity, this::reportUnhealthy));
         }
     }
 
@@ -67,13 +61,20 @@ final class HolderWatch implements AutoCloseable {
 
     private void reportEnd(String identity) throws InterruptedException {
         rivals.awaitEnd(Leadership.holderName(identity));
-        ended.accept(identity);
+        notices.ended(identity);
     }
 
     private void reportSilences(String identity) throws InterruptedException {
         while (!Thread.interrupted()) {
             rivals.awaitSilence(Leadership.holderName(identity));
-            silent.accept(identity);
+            notices.silent(identity);
+        }
+    }
+
+    private void reportUnhealthy(String identity) throws InterruptedException {
+        while (!Thread.interrupted()) {
+            rivals.awaitUnhealthy(Leadership.holderName(identity));
+            notices.unhealthy(identity);
         }
     }
 

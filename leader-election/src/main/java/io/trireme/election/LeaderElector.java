@@ -69,7 +69,7 @@ public final class LeaderElector implements AutoCloseable {
                         System.nanoTime());
         this.calls = new LeaseCalls(config, leases, election);
         this.watch = new LeaseWatch(config, leases, notices::seen);
-        this.holder = new HolderWatch(config.rivals(), notices::ended, notices::silent);
+        this.holder = new HolderWatch(config.rivals(), notices);
         this.thread =
                 Thread.ofPlatform()
                         .daemon()
@@ -157,6 +157,7 @@ public final class LeaderElector implements AutoCloseable {
         notices.passTo(election, System.nanoTime());
         election.holdBack(holder.holdBack(election.observed().lastHolder()));
         holder.follow(election.rival());
+        checkEligibility();
         var step = election.next(System.nanoTime(), clock.instant());
         switch (step) {
             case ElectionStep.Wait(var until) -> notices.passTo(election, until);
@@ -170,6 +171,25 @@ public final class LeaderElector implements AutoCloseable {
         }
         publish();
         return false;
+    }
+
+    /** A check that fails must not leave the lease without candidates. */
+    private void checkEligibility() {
+        boolean eligible = true;
+        try {
+            if (config.rivals().shouldYield()) {
+                election.resign();
+                eligible = false;
+            } else {
+                eligible = listener.isReady();
+            }
+        } catch (RuntimeException e) {
+            log.atWarn()
+                    .addKeyValue("lease", config.leaseName())
+                    .setCause(e)
+                    .log("cannot check whether this candidate may lead; assuming that it may");
+        }
+        election.eligible(eligible, System.nanoTime());
     }
 
     /** Ends the term and continues. If the thread exited, the leader's work would never stop. */

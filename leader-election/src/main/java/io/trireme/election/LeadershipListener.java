@@ -19,4 +19,12 @@ public interface LeadershipListener {
      * keeps a closed elector from releasing its lease.
      */
     void stopped();
+
+    /**
+     * Returns whether work could start now, for example because caches have loaded. The candidate
+     * acquires the lease only then; a running term is not affected. It must not block.
+     */
+    default boolean isReady() {
+        return true;
+    }
 }

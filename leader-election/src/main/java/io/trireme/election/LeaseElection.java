@@ -29,6 +29,7 @@ final class LeaseElection {
     }
 
     private static final int RELEASE_ATTEMPTS_MAX = 3;
+    private static final Duration ELIGIBILITY_POLL = Duration.ofMillis(50);
 
     /** More than can be under way at once, with the pauses between them. */
     private static final int OWN_IDENTITIES_MAX = 16;
@@ -72,6 +73,11 @@ final class LeaseElection {
 
     private boolean resigning;
 
+    private boolean eligible = true;
+
+    /** The hold-back starts no earlier, so that candidates that start together keep their order. */
+    private long eligibleAt;
+
     /**
      * @param suffixes never gives the same twice; makes each term's identity unique
      */
@@ -82,6 +88,7 @@ final class LeaseElection {
         this.patience = new RequestBackoff(config.retryPeriod(), config.renewDeadline());
         this.nextAttemptAt = now;
         this.restUntil = now;
+        this.eligibleAt = now;
     }
 
     ElectionStep next(long now, Instant wallTime) {
@@ -106,6 +113,9 @@ final class LeaseElection {
         }
         if (mustRead) {
             return new ElectionStep.Read(false, now + patience.answerNanos());
+        }
+        if (!eligible) {
+            return new ElectionStep.Wait(now + ELIGIBILITY_POLL.toNanos());
         }
         // Whatever comes of this, the next attempt begins with a look.
         mustRead = true;
@@ -136,7 +146,7 @@ final class LeaseElection {
                 // answer: its sight does not tell the fence's token, as others may have changed
                 // the Lease since.
                 ? observed.changedAt()
-                : observed.freeAt() + holdBack.toNanos();
+                : later(observed.freeAt(), eligibleAt) + holdBack.toNanos();
     }
 
     private ElectionStep start(long now, Instant wallTime) {
@@ -216,6 +226,14 @@ final class LeaseElection {
         holdBack = duration;
     }
 
+    /** Sets whether this candidate may acquire the lease. A running term is not affected. */
+    void eligible(boolean value, long now) {
+        if (value && !eligible) {
+            eligibleAt = now;
+        }
+        eligible = value;
+    }
+
     /** The Lease as a watch shows it, perhaps late; empty when it was deleted. */
     void seen(Optional<Lease> lease, long now) {
         if (phase == Phase.FOLLOWING) {
@@ -256,8 +274,17 @@ final class LeaseElection {
 
     /** The holder of this identity has stopped responding; see {@link Rivals#awaitSilence}. */
     void silent(String holderIdentity, long now) {
+        suspect(holderIdentity, TakeoverCause.SILENT, now);
+    }
+
+    /** The holder of this identity is unhealthy; see {@link Rivals#awaitUnhealthy}. */
+    void unhealthy(String holderIdentity, long now) {
+        suspect(holderIdentity, TakeoverCause.UNHEALTHY, now);
+    }
+
+    private void suspect(String holderIdentity, TakeoverCause cause, long now) {
         if (phase == Phase.FOLLOWING) {
-            observed.silence(holderIdentity, now);
+            observed.suspect(holderIdentity, cause, now);
             nextAttemptAt = now;
         }
     }

@@ -16,6 +16,7 @@ final class Notices {
     private Optional<Sight> sight = Optional.empty();
     private Optional<String> ended = Optional.empty();
     private Optional<String> silent = Optional.empty();
+    private Optional<String> unhealthy = Optional.empty();
     private boolean resigning;
     private boolean closing;
 
@@ -33,6 +34,11 @@ final class Notices {
     /** The holder of this identity has stopped responding. */
     synchronized void silent(String identity) {
         silent = Optional.of(identity);
+        notifyAll();
+    }
+
+    synchronized void unhealthy(String identity) {
+        unhealthy = Optional.of(identity);
         notifyAll();
     }
 
@@ -60,11 +66,13 @@ final class Notices {
         long now = System.nanoTime();
         // Before the sight, so that a renewal that arrived meanwhile cancels the report.
         silent.ifPresent(identity -> election.silent(identity, now));
+        unhealthy.ifPresent(identity -> election.unhealthy(identity, now));
         sight.ifPresent(one -> election.seen(one.lease(), now));
         ended.ifPresent(identity -> election.ended(identity, now));
         sight = Optional.empty();
         ended = Optional.empty();
         silent = Optional.empty();
+        unhealthy = Optional.empty();
         if (resigning) {
             election.resign();
             resigning = false;
@@ -76,6 +84,11 @@ final class Notices {
     }
 
     private boolean nothing() {
-        return sight.isEmpty() && ended.isEmpty() && silent.isEmpty() && !resigning && !closing;
+        return sight.isEmpty()
+                && ended.isEmpty()
+                && silent.isEmpty()
+                && unhealthy.isEmpty()
+                && !resigning
+                && !closing;
     }
 }

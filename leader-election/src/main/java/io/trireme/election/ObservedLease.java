@@ -21,11 +21,13 @@ final class ObservedLease {
 
     private long endedAt;
 
-    /** When the present holder was reported silent; empty if it has written since. */
-    private Optional<Long> silentAt = Optional.empty();
+    /** The first report against the present holder since its last write. */
+    private Optional<Suspicion> suspicion = Optional.empty();
+
+    private record Suspicion(TakeoverCause cause, long at) {}
 
     /**
-     * @param overdue how long the Lease of a silent holder must have been unchanged
+     * @param overdue how long the Lease of a suspected holder must have been unchanged
      */
     ObservedLease(Duration overdue, long now) {
         this.overdueNanos = overdue.toNanos();
@@ -41,7 +43,7 @@ final class ObservedLease {
         boolean changed = !Objects.equals(lease.map(Lease::getSpec), seen.map(Lease::getSpec));
         if (changed) {
             changedAt = now;
-            silentAt = Optional.empty();
+            suspicion = Optional.empty();
         }
         lease = seen;
         if (!holder().isEmpty()) {
@@ -56,10 +58,10 @@ final class ObservedLease {
         endedAt = now;
     }
 
-    /** The holder of this identity has stopped responding. */
-    void silence(String identity, long now) {
-        if (identity.equals(holder())) {
-            silentAt = Optional.of(now);
+    /** The holder of this identity is silent or unhealthy. */
+    void suspect(String identity, TakeoverCause cause, long now) {
+        if (identity.equals(holder()) && suspicion.isEmpty()) {
+            suspicion = Optional.of(new Suspicion(cause, now));
         }
     }
 
@@ -72,8 +74,8 @@ final class ObservedLease {
             return endedAt;
         }
         long unchangedNanos = LeaseRecords.duration(lease.orElseThrow()).toNanos();
-        if (silentAt.isPresent()) {
-            long reportedNanos = silentAt.get() - changedAt;
+        if (suspicion.isPresent()) {
+            long reportedNanos = suspicion.get().at() - changedAt;
             unchangedNanos = Math.min(unchangedNanos, Math.max(reportedNanos, overdueNanos));
         }
         return changedAt + unchangedNanos;
@@ -83,7 +85,7 @@ final class ObservedLease {
     Optional<TakeoverCause> takeoverCause() {
         return !holder().isEmpty() && holder().equals(ended)
                 ? Optional.of(TakeoverCause.EXITED)
-                : silentAt.map(_ -> TakeoverCause.SILENT);
+                : suspicion.map(Suspicion::cause);
     }
 
     /** Absent when the server said so, or before the first look. */

@@ -55,4 +55,20 @@ public interface Rivals {
     default void awaitSilence(String holder) throws InterruptedException {
         new CountDownLatch(1).await();
     }
+
+    /**
+     * Like {@link #awaitSilence}, for a holder that responds and is known to be unhealthy. It may
+     * report the same holder repeatedly, with pauses.
+     */
+    default void awaitUnhealthy(String holder) throws InterruptedException {
+        new CountDownLatch(1).await();
+    }
+
+    /**
+     * Returns whether this candidate should leave the lease to healthier ones. It then ends its
+     * term and begins no other. It is called before each step and must not block.
+     */
+    default boolean shouldYield() {
+        return false;
+    }
 }

@@ -16,7 +16,10 @@ public enum TakeoverCause {
     EXITED,
 
     /** The previous holder had stopped responding and renewing. */
-    SILENT;
+    SILENT,
+
+    /** The previous holder was unhealthy and had stopped renewing. */
+    UNHEALTHY;
 
     public static final String ANNOTATION = "trireme.io/takeover-cause";
 

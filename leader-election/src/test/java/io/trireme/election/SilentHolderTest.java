@@ -4,6 +4,7 @@ import static io.trireme.election.ElectionTrial.SECOND;
 import static io.trireme.election.ElectionTrial.WALL;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
@@ -95,6 +96,28 @@ class SilentHolderTest {
         assertEquals(
                 Map.of("team", "a"),
                 LeaseRecords.withCause(annotated, Optional.empty()).getMetadata().getAnnotations());
+    }
+
+    @Test
+    void repeatedReportsOfAnUnhealthyHolderDoNotDelayTheTakeover() {
+        election.holdBack(Duration.ofSeconds(1));
+        election.unhealthy("s2_x", SECOND);
+        election.unhealthy("s2_x", 3 * SECOND);
+
+        assertEquals(
+                new Takeover(3 * SECOND, Optional.of(TakeoverCause.UNHEALTHY)),
+                takeoverFrom(3 * SECOND));
+    }
+
+    @Test
+    void expiredLeaseIsTakenOnlyOnceEligibleAndAfterTheHoldBack() {
+        election.holdBack(Duration.ofSeconds(1));
+        election.eligible(false, 0);
+        assertInstanceOf(ElectionStep.Wait.class, election.next(20 * SECOND, WALL));
+
+        election.eligible(true, 21 * SECOND);
+
+        assertEquals(22 * SECOND, takeoverFrom(21 * SECOND).at());
     }
 
     private static Takeover silent(long at) {

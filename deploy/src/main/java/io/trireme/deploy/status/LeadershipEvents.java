@@ -135,7 +135,8 @@ final class LeadershipEvents {
             case RELEASED -> new EventCause("lease-released", again + "it released the Lease.");
             case EXPIRED -> new EventCause("lease-expired", again + "its Lease expired.");
             case EXITED -> new EventCause("process-died", again + "its restart.");
-            case ABSENT, SILENT, HELD -> new EventCause("term-lost", again + "it lost its term.");
+            case ABSENT, SILENT, UNHEALTHY, HELD ->
+                    new EventCause("term-lost", again + "it lost its term.");
         };
     }
 
@@ -164,6 +165,10 @@ final class LeadershipEvents {
                             "leader-silent",
                             "%s after %s went silent, %s after its last renewal."
                                     .formatted(took, from, Times.text(handover.silence())));
+            case UNHEALTHY ->
+                    new EventCause(
+                            "leader-unhealthy",
+                            "%s after %s became unhealthy.".formatted(took, from));
             case HELD -> new EventCause("unknown", "%s from %s.".formatted(took, from));
         };
     }

@@ -96,6 +96,7 @@ final class LeaseTracker {
         return switch (cause) {
             case EXITED -> Kind.EXITED;
             case SILENT -> Kind.SILENT;
+            case UNHEALTHY -> Kind.UNHEALTHY;
         };
     }
 

@@ -37,6 +37,8 @@ record LeaseView(
         EXITED,
         /** Its holder had stopped responding. */
         SILENT,
+        /** Its holder was unhealthy. */
+        UNHEALTHY,
         /** None of these, as far as this server saw. */
         HELD
     }
