@@ -7,6 +7,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.events.ApiEventRecorder;
 import io.trireme.client.informer.RequiredInformers;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.client.queue.WorkProgress;
 import io.trireme.client.retry.Backoff;
 import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.LeaderTerm;
@@ -40,6 +41,7 @@ record Controller(
     /** The lease is given back afterwards, as these Events carry the term's fence. */
     private static final Duration LAST_EVENTS_MAX = Duration.ofMillis(100);
 
+    private static final String START = "its start";
     private static final Duration REPORT_MIN = Duration.ofSeconds(10);
     private static final Duration REPORT_MAX = Duration.ofMinutes(10);
 
@@ -56,16 +58,21 @@ record Controller(
      *
      * @param client fenced by the term
      */
-    void work(ApiClient client, InstantSource clock, MetricRegistry metrics)
+    void work(ApiClient client, InstantSource clock, MetricRegistry metrics, WorkProgress progress)
             throws InterruptedException {
         ApiClient account = user.map(client::impersonating).orElse(client);
         ApiClient own = terminating.guard(account.countedAs(loop.name(), metrics));
         awaitCaches();
+        progress.started(START);
         idle.acquire();
         try {
             var events = ApiEventRecorder.open(own, loop.component(), "", clock, metrics);
-            try (var _ = loop.start(new LeaderTerm(own, events, clock))) {
+            try (var _ = loop.start(new LeaderTerm(own, events, clock).trackedBy(progress))) {
+                progress.finished(START);
                 new CountDownLatch(1).await();
+            } catch (RuntimeException e) {
+                progress.failed(START, e.toString());
+                throw e;
             } finally {
                 events.close(LAST_EVENTS_MAX);
             }

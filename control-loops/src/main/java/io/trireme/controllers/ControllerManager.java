@@ -17,6 +17,7 @@ import io.trireme.election.LeadershipListener;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -30,6 +31,7 @@ public final class ControllerManager implements AutoCloseable {
     private final SharedInformers informers;
     private final MetadataCaches metadata;
     private final List<Controller> controllers;
+    private final Terms terms;
     private final LeaderElector elector;
 
     /** Records Events on the Lease. Each term has its own fenced recorders. */
@@ -41,13 +43,14 @@ public final class ControllerManager implements AutoCloseable {
     private ControllerManager(
             SharedInformers informers,
             MetadataCaches metadata,
-            List<Controller> controllers,
+            Terms terms,
             LeaderElector elector,
             ApiEventRecorder events,
             StandbyWarmUp rehearsal) {
         this.informers = informers;
         this.metadata = metadata;
-        this.controllers = controllers;
+        this.terms = terms;
+        this.controllers = terms.controllers;
         this.elector = elector;
         this.events = events;
         this.rehearsal = rehearsal;
@@ -87,31 +90,17 @@ public final class ControllerManager implements AutoCloseable {
                         named,
                         new ObjectKey(config.election().namespace(), config.election().leaseName()),
                         clock);
-        var listener =
-                new LeadershipListener() {
-                    private Optional<ControllerTerm> term = Optional.empty();
-
-                    @Override
-                    public void started(Fence fence) {
-                        rehearsal.close();
-                        term =
-                                Optional.of(
-                                        ControllerTerm.begin(
-                                                controllers, named, fence, clock, metrics));
-                    }
-
-                    @Override
-                    public void stopped() {
-                        term.ifPresent(ControllerTerm::end);
-                        term = Optional.empty();
-                    }
-                };
+        var terms =
+                new Terms(
+                        controllers,
+                        fence -> {
+                            rehearsal.close();
+                            return ControllerTerm.begin(controllers, named, fence, clock, metrics);
+                        });
         var events = ApiEventRecorder.open(named, USER_AGENT, "", clock, metrics);
         var elector =
-                LeaderElector.open(
-                        config.election(), named, clock, random, metrics, listener, events);
-        var manager =
-                new ControllerManager(informers, metadata, controllers, elector, events, rehearsal);
+                LeaderElector.open(config.election(), named, clock, random, metrics, terms, events);
+        var manager = new ControllerManager(informers, metadata, terms, elector, events, rehearsal);
         manager.standby.start();
         manager.rehearsal.start();
         return manager;
@@ -120,6 +109,18 @@ public final class ControllerManager implements AutoCloseable {
     /** The current leader, as far as this manager knows. */
     public Leadership leadership() {
         return elector.leadership();
+    }
+
+    /**
+     * Whether informers are still reading their initial state. It takes no Lease until they have.
+     */
+    public boolean isLoading() {
+        return !terms.isReady();
+    }
+
+    /** The cause, if this manager leads and one of its controllers gets no work done. */
+    public Optional<String> findStall() {
+        return terms.current.flatMap(ControllerTerm::findStall);
     }
 
     /**
@@ -148,5 +149,33 @@ public final class ControllerManager implements AutoCloseable {
         controllers.reversed().forEach(one -> one.loop().close());
         metadata.close();
         informers.close();
+    }
+
+    /** The listener that starts and ends terms, on the elector's thread. */
+    private static final class Terms implements LeadershipListener {
+        private final List<Controller> controllers;
+        private final Function<Fence, ControllerTerm> begin;
+        private volatile Optional<ControllerTerm> current = Optional.empty();
+
+        Terms(List<Controller> controllers, Function<Fence, ControllerTerm> begin) {
+            this.controllers = controllers;
+            this.begin = begin;
+        }
+
+        @Override
+        public boolean isReady() {
+            return controllers.stream().noneMatch(one -> one.caches().isLoading());
+        }
+
+        @Override
+        public void started(Fence fence) {
+            current = Optional.of(begin.apply(fence));
+        }
+
+        @Override
+        public void stopped() {
+            current.ifPresent(ControllerTerm::end);
+            current = Optional.empty();
+        }
     }
 }

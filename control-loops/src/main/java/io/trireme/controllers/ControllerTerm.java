@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.client.ApiClient;
 import io.trireme.client.Fence;
+import io.trireme.client.queue.WorkProgress;
 import io.trireme.client.retry.RestartingThread;
 
 import org.slf4j.Logger;
@@ -11,7 +12,9 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One term as leader. Each controller has a thread of its own, so that one that can't start, or
@@ -21,11 +24,20 @@ final class ControllerTerm {
     private static final Logger log = LoggerFactory.getLogger(ControllerTerm.class);
     private static final Duration END_LIMIT = Duration.ofSeconds(10);
 
-    private final List<RestartingThread> threads;
+    private final List<RestartingThread> threads = new ArrayList<>();
+    private final List<Tracked> tracked = new ArrayList<>();
 
-    private ControllerTerm(List<RestartingThread> threads) {
-        this.threads = threads;
+    private record Tracked(Controller controller, WorkProgress progress) {
+        Optional<String> findStall() {
+            return controller
+                    .caches()
+                    .findFailure()
+                    .or(progress::findStall)
+                    .map(cause -> controller.loop().name() + ": " + cause);
+        }
     }
+
+    private ControllerTerm() {}
 
     /** Begins a term without waiting for anything. */
     static ControllerTerm begin(
@@ -36,14 +48,24 @@ final class ControllerTerm {
             MetricRegistry metrics) {
         ApiClient fenced = client.withFence(fence);
         log.atInfo().addKeyValue("controllers", controllers.size()).log("starting controllers");
-        return new ControllerTerm(
-                controllers.stream()
-                        .map(
-                                one ->
-                                        RestartingThread.start(
-                                                "term-" + one.loop().name(),
-                                                () -> one.work(fenced, clock, metrics)))
-                        .toList());
+        var term = new ControllerTerm();
+        for (Controller one : controllers) {
+            var progress = new WorkProgress(System::nanoTime);
+            term.tracked.add(new Tracked(one, progress));
+            term.threads.add(
+                    RestartingThread.start(
+                            "term-" + one.loop().name(),
+                            () -> one.work(fenced, clock, metrics, progress)));
+        }
+        return term;
+    }
+
+    /** Names the first stalled controller and its cause; for any thread. */
+    Optional<String> findStall() {
+        List<String> stalls = tracked.stream().flatMap(one -> one.findStall().stream()).toList();
+        String others =
+                stalls.size() > 1 ? " (%d controllers are stalled)".formatted(stalls.size()) : "";
+        return stalls.stream().findFirst().map(first -> first + others);
     }
 
     /**

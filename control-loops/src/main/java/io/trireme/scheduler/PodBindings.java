@@ -57,6 +57,7 @@ final class PodBindings {
             Status prepared = assumption.prepare();
             status = prepared.isSuccess() ? bind(assumption) : prepared;
             if (status.isSuccess()) {
+                term.progress().progressed();
                 announce(assumption);
             } else {
                 log.atWarn()
@@ -113,6 +114,7 @@ final class PodBindings {
                         .addKeyValue("node", assumption.nodeName())
                         .addKeyValue("reason", e.getMessage())
                         .log("outcome of a binding is unknown, retrying");
+                term.progress().failed(assumption.pod().key(), "binding failed: " + e.getMessage());
             }
             Thread.sleep(backoff.next());
         }
@@ -147,9 +149,12 @@ final class PodBindings {
         backlog.incrementAndGet();
         try {
             calls.acquire();
+            String call = "the binding of " + assumption.pod().key();
+            term.progress().started(call);
             try {
                 return assumption.bind();
             } finally {
+                term.progress().finished(call);
                 calls.release();
             }
         } finally {

@@ -46,6 +46,7 @@ public final class Scheduler implements PodEvaluator, AutoCloseable {
     private Optional<SharedInformers> ownInformers = Optional.empty();
 
     private LeaderElector elector;
+    private volatile Optional<SchedulingTerm> term = Optional.empty();
 
     /** On the Lease, without the fence that those of a term have. */
     private ApiEventRecorder leaderEvents;
@@ -158,6 +159,18 @@ public final class Scheduler implements PodEvaluator, AutoCloseable {
         return elector.leadership();
     }
 
+    /**
+     * Whether informers are still reading their initial state. It takes no Lease until they have.
+     */
+    public boolean isLoading() {
+        return loop.informers().isLoading();
+    }
+
+    /** The cause, if this scheduler leads and gets no work done. */
+    public Optional<String> findStall() {
+        return term.flatMap(current -> loop.informers().findFailure().or(current::findStall));
+    }
+
     /** Lets another server lead, if one takes the lease; see {@link LeaderElector#resign}. */
     public void resign() {
         elector.resign();
@@ -178,19 +191,24 @@ public final class Scheduler implements PodEvaluator, AutoCloseable {
 
     /** Starts and ends a term; called by the elector's one thread. */
     private final class Terms implements LeadershipListener {
-        private SchedulingTerm term;
+        @Override
+        public boolean isReady() {
+            return !isLoading();
+        }
 
         @Override
         public void started(Fence fence) {
-            term =
+            var next =
                     new SchedulingTerm(
                             config, client.withFence(fence), pods, clock, metrics, loop::wake);
-            loop.beginTerm(term);
+            term = Optional.of(next);
+            loop.beginTerm(next);
         }
 
         @Override
         public void stopped() {
-            term.close();
+            term.ifPresent(SchedulingTerm::close);
+            term = Optional.empty();
             loop.endTerm();
         }
     }

@@ -6,6 +6,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.events.EventRecorder;
 import io.trireme.client.informer.RequiredInformers;
+import io.trireme.client.queue.WorkProgress;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.scheduler.core.Assumption;
 import io.trireme.scheduler.core.Environment;
@@ -35,6 +36,7 @@ import java.util.random.RandomGenerator;
 /** The scheduling thread, which owns the core, and the environment that the core runs in. */
 final class SchedulingLoop implements Environment {
     private static final Logger log = LoggerFactory.getLogger(SchedulingLoop.class);
+    private static final String CYCLE = "a scheduling cycle";
     private static final Duration SYNC_LOG_PERIOD = Duration.ofSeconds(1);
     private static final Duration REPLAY_POLL = Duration.ofMillis(5);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
@@ -128,8 +130,16 @@ final class SchedulingLoop implements Environment {
     }
 
     private void scheduleNext() throws InterruptedException {
-        switch (core.scheduleNext().orElseThrow()) {
-            case Outcome.Failure failure -> term.statuses().report(failure);
+        WorkProgress progress = term.progress();
+        Outcome outcome;
+        progress.started(CYCLE);
+        try {
+            outcome = core.scheduleNext().orElseThrow();
+        } finally {
+            progress.finished(CYCLE);
+        }
+        switch (outcome) {
+            case Outcome.Failure failure -> report(failure);
             case Assumption assumption ->
                     term.bindings()
                             .start(
@@ -143,9 +153,17 @@ final class SchedulingLoop implements Environment {
         if (status.isSuccess()) {
             core.bound(assumption);
         } else {
-            core.bindingFailed(assumption, status)
-                    .ifPresent(failure -> term.statuses().report(failure));
+            core.bindingFailed(assumption, status).ifPresent(this::report);
         }
+    }
+
+    private void report(Outcome.Failure failure) {
+        if (failure.rejected()) {
+            term.progress().finished(failure.pod().key());
+        } else {
+            term.progress().failed(failure.pod().key(), failure.message());
+        }
+        term.statuses().report(failure);
     }
 
     /** Makes the scheduling thread check again whether it may decide. */

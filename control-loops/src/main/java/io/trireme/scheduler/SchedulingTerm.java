@@ -3,10 +3,13 @@ package io.trireme.scheduler;
 import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClient;
+import io.trireme.client.ObjectKey;
 import io.trireme.client.events.ApiEventRecorder;
 import io.trireme.client.events.EventRecorder;
 import io.trireme.client.informer.Informer;
+import io.trireme.client.queue.WorkProgress;
 import io.trireme.scheduler.framework.Handle;
 import io.trireme.scheduler.framework.Profile;
 
@@ -34,6 +37,8 @@ final class SchedulingTerm implements AutoCloseable {
     private final PodBindings bindings;
     private final TermBarrier barrier;
     private final Runnable wake;
+    private final Informer<Pod> pods;
+    private final WorkProgress progress = new WorkProgress(System::nanoTime);
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
@@ -50,6 +55,7 @@ final class SchedulingTerm implements AutoCloseable {
             Runnable wake) {
         this.client = client;
         this.wake = wake;
+        this.pods = pods;
         for (Profile profile : config.policy().profiles()) {
             recorders.put(
                     profile.schedulerName(),
@@ -79,6 +85,25 @@ final class SchedulingTerm implements AutoCloseable {
 
     PodBindings bindings() {
         return bindings;
+    }
+
+    /** A pod's key stands for its decision and binding. Only a bound pod is progress. */
+    WorkProgress progress() {
+        return progress;
+    }
+
+    Optional<String> findStall() {
+        progress.forget(key -> key instanceof ObjectKey pod && !isPending(pod));
+        return progress.findStall();
+    }
+
+    private boolean isPending(ObjectKey key) {
+        return pods.find(key)
+                .filter(
+                        pod ->
+                                PodStates.node(pod).isEmpty()
+                                        && pod.getMetadata().getDeletionTimestamp() == null)
+                .isPresent();
     }
 
     void wake() {

@@ -24,6 +24,7 @@ import java.util.Set;
  */
 final class TermBarrier {
     private static final Logger log = LoggerFactory.getLogger(TermBarrier.class);
+    private static final String CATCH_UP = "reading the bindings of earlier leaders";
     private static final int PAGE_SIZE = 2000;
     private static final Duration POLL = Duration.ofMillis(20);
 
@@ -63,6 +64,7 @@ final class TermBarrier {
     private void catchUp() throws InterruptedException {
         var backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
         while (!caughtUp) {
+            term.progress().started(CATCH_UP);
             try {
                 awaitStoredPods();
                 caughtUp = true;
@@ -70,9 +72,11 @@ final class TermBarrier {
                 log.atWarn()
                         .addKeyValue("reason", e.getMessage())
                         .log("scheduler cannot list pods, retrying");
+                term.progress().failed(CATCH_UP, String.valueOf(e.getMessage()));
                 caughtUp = pods.awaitRevision(Long.toString(begin), backoff.next());
             }
         }
+        term.progress().finished(CATCH_UP);
         term.wake();
     }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.client.ApiClientException;
 import io.trireme.election.ElectionConfig;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 
 class ControllerManagerTest {
@@ -68,19 +70,68 @@ class ControllerManagerTest {
         }
     }
 
+    @Test
+    void neitherComponentTakesItsLeaseUntilItsInformersHaveLoaded() {
+        var busy = new AtomicBoolean(true);
+        rejectPods(429, busy);
+        try (var manager = cluster.openManager(ControllerManagerConfig.of("a", "PEM"));
+                var scheduler = openScheduler(manager)) {
+            eventually(() -> assertTrue(watches("/api/v1/pods") >= 2));
+            assertTrue(manager.isLoading() && scheduler.isLoading());
+            assertEquals(List.of(), cluster.server.stored(Lease.class));
+
+            busy.set(false);
+
+            eventually(
+                    () ->
+                            assertTrue(
+                                    manager.leadership().leading()
+                                            && scheduler.leadership().leading()));
+        }
+    }
+
+    @Test
+    void leadersThatCannotReadPodsAreStalled() {
+        rejectPods(403, new AtomicBoolean(true));
+        try (var manager = cluster.openManager(ControllerManagerConfig.of("a", "PEM"));
+                var scheduler = openScheduler(manager)) {
+            eventually(
+                    () -> {
+                        for (var stall : List.of(manager.findStall(), scheduler.findStall())) {
+                            assertTrue(
+                                    stall.orElse("")
+                                            .matches(".*cannot list or watch .*pods.*not now.*"),
+                                    stall::toString);
+                        }
+                    });
+        }
+    }
+
+    private void rejectPods(int code, AtomicBoolean enabled) {
+        cluster.server.intercept(
+                call -> {
+                    if (enabled.get() && call.pathAndQuery().startsWith("/api/v1/pods?")) {
+                        throw new ApiClientException(
+                                new ApiStatus(code, "", "not now", Optional.empty()));
+                    }
+                });
+    }
+
+    private Scheduler openScheduler(ControllerManager manager) {
+        return Scheduler.open(
+                SchedulerConfig.of(ElectionConfig.of("kube-system", SchedulerConfig.LEASE, "a")),
+                cluster.client,
+                manager.informers(),
+                InstantSource.system(),
+                RandomGenerator.getDefault(),
+                new MetricRegistry());
+    }
+
     /** A large cluster's pods are most of what a server holds. */
     @Test
     void managerSchedulerAndGarbageCollectorShareOneWatchOfPods() {
-        var election = ElectionConfig.of("kube-system", SchedulerConfig.LEASE, "a");
         try (var manager = cluster.openManager(ControllerManagerConfig.of("a", "PEM"));
-                var scheduler =
-                        Scheduler.open(
-                                SchedulerConfig.of(election),
-                                cluster.client,
-                                manager.informers(),
-                                InstantSource.system(),
-                                RandomGenerator.getDefault(),
-                                new MetricRegistry())) {
+                var scheduler = openScheduler(manager)) {
             eventually(() -> assertTrue(scheduler.leadership().leading()));
             // The last of those that only the garbage collector reads.
             eventually(() -> assertEquals(1, watches("/apis/example.com/v1/widgets")));

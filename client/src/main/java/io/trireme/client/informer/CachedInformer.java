@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** An informer fed by a {@link DeltaQueue}; its delivering thread alone writes the cache. */
 final class CachedInformer<T extends HasMetadata> implements Informer<T> {
@@ -24,6 +25,7 @@ final class CachedInformer<T extends HasMetadata> implements Informer<T> {
 
     private final String name;
     private final DeltaQueue<T> queue;
+    private final Supplier<Optional<ReadFailure>> failure;
     private final Indexer<T> indexer = new Indexer<>();
 
     /** Owned by the delivering thread. */
@@ -43,9 +45,10 @@ final class CachedInformer<T extends HasMetadata> implements Informer<T> {
     /** Guarded by {@code progress}. */
     private boolean synced;
 
-    CachedInformer(String name, DeltaQueue<T> queue) {
+    CachedInformer(String name, DeltaQueue<T> queue, Supplier<Optional<ReadFailure>> failure) {
         this.name = requireNonNull(name, "name");
         this.queue = requireNonNull(queue, "queue");
+        this.failure = requireNonNull(failure, "failure");
     }
 
     /**
@@ -205,6 +208,16 @@ final class CachedInformer<T extends HasMetadata> implements Informer<T> {
 
     boolean awaitSynced(Duration limit) throws InterruptedException {
         return await(() -> synced, limit);
+    }
+
+    boolean isLoading() {
+        return !hasSynced() && failure.get().map(ReadFailure::isTransient).orElse(true);
+    }
+
+    Optional<String> findFailure() {
+        return failure.get()
+                .filter(ReadFailure::hidesObjects)
+                .map(last -> "cannot list or watch " + name + ": " + last.cause().getMessage());
     }
 
     /** Waits for all within one limit. */

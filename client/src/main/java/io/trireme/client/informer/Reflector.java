@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Mirrors a collection into a {@link DeltaQueue}: gets the full state once, then follows the watch,
@@ -56,6 +57,7 @@ final class Reflector<T extends HasMetadata> {
 
     private volatile ObjectWatch<T> open;
     private volatile boolean closed;
+    private volatile Optional<ReadFailure> lastFailure = Optional.empty();
 
     Reflector(
             ResourceClient<T> client,
@@ -89,10 +91,17 @@ final class Reflector<T extends HasMetadata> {
                     if (comesAgain(e)) {
                         resourceVersion = "";
                     }
+                    int attempts = lastFailure.map(ReadFailure::attempts).orElse(0) + 1;
+                    lastFailure = Optional.of(new ReadFailure(e, attempts));
                     backoff.failed(e);
                 }
             }
         }
+    }
+
+    /** For any thread. */
+    Optional<ReadFailure> findFailure() {
+        return lastFailure;
     }
 
     /** Whether a watch from the same version would meet the same failure. */
@@ -192,6 +201,7 @@ final class Reflector<T extends HasMetadata> {
         long startedAt = System.nanoTime();
         boolean sawEvent;
         try (var watch = watch(resourceVersion, false)) {
+            lastFailure = Optional.empty();
             sawEvent = followOpen(watch);
         } finally {
             open = null;
@@ -262,6 +272,7 @@ final class Reflector<T extends HasMetadata> {
     private void replace(Map<ObjectKey, T> objects, String newResourceVersion) {
         queue.replace(objects, newResourceVersion);
         resourceVersion = newResourceVersion;
+        lastFailure = Optional.empty();
     }
 
     /** Ends the watch that is open; the running thread ends soon after. */

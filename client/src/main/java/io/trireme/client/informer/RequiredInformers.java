@@ -8,6 +8,7 @@ import io.trireme.client.ResourceType;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -69,5 +70,18 @@ public final class RequiredInformers {
     /** The resources that {@link #awaitSynced} waits for. */
     public List<String> unsynced() {
         return CachedInformer.unsynced(required);
+    }
+
+    /**
+     * Returns whether an informer is still reading its initial state. One that the server rejects,
+     * or that cannot decode an object, is not: it may never sync.
+     */
+    public boolean isLoading() {
+        return required.stream().anyMatch(CachedInformer::isLoading);
+    }
+
+    /** Describes an informer whose lists or watches keep failing, if there is one. */
+    public Optional<String> findFailure() {
+        return required.stream().flatMap(informer -> informer.findFailure().stream()).findFirst();
     }
 }

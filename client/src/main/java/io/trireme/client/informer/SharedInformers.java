@@ -129,8 +129,7 @@ public final class SharedInformers implements AutoCloseable {
         var intake = new ObjectTransform<>(drop);
         var queue = new DeltaQueue<T>();
         String name = resource.type().toString();
-        return new Running<>(
-                name,
+        var reflector =
                 new Reflector<>(
                         resource,
                         options,
@@ -138,9 +137,9 @@ public final class SharedInformers implements AutoCloseable {
                         queue,
                         firstReads,
                         new ReflectorBackoff(name, random, metrics),
-                        metrics),
-                queue,
-                new CachedInformer<>(name, queue));
+                        metrics);
+        return new Running<>(
+                name, reflector, queue, new CachedInformer<>(name, queue, reflector::findFailure));
     }
 
     /** Starts all informers; idempotent. */

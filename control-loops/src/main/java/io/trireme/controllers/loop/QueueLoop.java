@@ -150,7 +150,8 @@ public final class QueueLoop<K> implements ControlLoop {
 
     @Override
     public Running start(LeaderTerm term) {
-        var loop = new ReconcileLoop<>(name, queue, workers, reconcilers.apply(term));
+        var tracked = new TrackedReconciler<>(reconcilers.apply(term), term.progress());
+        var loop = new ReconcileLoop<>(name, queue, workers, tracked);
         loop.start();
         return loop::close;
     }
