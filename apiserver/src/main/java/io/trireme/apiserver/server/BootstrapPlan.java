@@ -15,12 +15,25 @@ import java.util.function.BiFunction;
  * @param check as {@code /readyz} names it
  * @param reconcile makes the stored object and the wanted one into what should be stored; empty if
  *     that is there already
+ * @param restored whether a running server recreates an object that was deleted
  */
 record BootstrapPlan(
         String name,
         String check,
         List<Wanted> wanted,
-        BiFunction<ObjectNode, ObjectNode, Optional<ObjectNode>> reconcile) {
+        BiFunction<ObjectNode, ObjectNode, Optional<ObjectNode>> reconcile,
+        boolean restored) {
+    BootstrapPlan(
+            String name,
+            String check,
+            List<Wanted> wanted,
+            BiFunction<ObjectNode, ObjectNode, Optional<ObjectNode>> reconcile) {
+        this(name, check, wanted, reconcile, true);
+    }
+
+    BootstrapPlan onlyAtStart() {
+        return new BootstrapPlan(name, check, wanted, reconcile, false);
+    }
 
     /** An object and where it belongs. */
     record Wanted(GroupResource resource, String namespace, String name, ObjectNode object) {}

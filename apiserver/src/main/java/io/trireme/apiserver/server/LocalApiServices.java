@@ -31,10 +31,11 @@ final class LocalApiServices {
                         .map(LocalApiServices::wanted)
                         .toList();
         return new BootstrapPlan(
-                "api-service-bootstrap",
-                "poststarthook/kube-apiserver-autoregistration",
-                wanted,
-                LocalApiServices::reconciled);
+                        "api-service-bootstrap",
+                        "poststarthook/kube-apiserver-autoregistration",
+                        wanted,
+                        LocalApiServices::reconciled)
+                .onlyAtStart();
     }
 
     private static Wanted wanted(ObjectNode object) {

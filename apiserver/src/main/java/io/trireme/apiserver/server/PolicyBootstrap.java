@@ -32,7 +32,8 @@ import java.util.function.BooleanSupplier;
 /**
  * Brings the objects of a plan into the store, once after the start, again and again until all are
  * there. Of servers that start together one begins, which spares the others work and lost races;
- * they see to what is still missing after a while. Owns one virtual thread.
+ * they see to what is still missing after a while. Afterwards the first server recreates deleted
+ * objects. Owns one virtual thread.
  */
 final class PolicyBootstrap implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyBootstrap.class);
@@ -44,6 +45,7 @@ final class PolicyBootstrap implements AutoCloseable {
     private static final Duration FIRST_MAX = Duration.ofSeconds(10);
 
     private static final Duration LOOK_PAUSE = Duration.ofMillis(50);
+    private static final Duration RESTORE_PERIOD = Duration.ofSeconds(5);
     private static final byte[] NO_BODY = {};
 
     private final BootstrapPlan plan;
@@ -100,6 +102,7 @@ final class PolicyBootstrap implements AutoCloseable {
                     LOG.atInfo()
                             .addKeyValue("plan", plan.name())
                             .log("bootstrap objects are in place");
+                    restoreUntilClosed();
                     return;
                 }
                 failure = left.getFirst();
@@ -116,6 +119,45 @@ final class PolicyBootstrap implements AutoCloseable {
         } catch (RuntimeException e) {
             failure = "failed: " + e.getMessage();
             LOG.atError().addKeyValue("plan", plan.name()).setCause(e).log("bootstrap failed");
+        }
+    }
+
+    private void restoreUntilClosed() throws InterruptedException {
+        while (plan.restored() && !closed.await(RESTORE_PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
+            try {
+                restore();
+            } catch (RuntimeException e) {
+                LOG.atWarn()
+                        .addKeyValue("plan", plan.name())
+                        .setCause(e)
+                        .log("cannot check the bootstrap objects; will retry");
+            }
+        }
+    }
+
+    /**
+     * Recreates deleted objects, and leaves edited ones alone. A failure does not affect readiness:
+     * it would repeat on each next server.
+     */
+    void restore() throws InterruptedException {
+        if (!first.getAsBoolean() || !readable.getAsBoolean()) {
+            return;
+        }
+        for (var wanted : plan.wanted()) {
+            if (objects.findVersion(wanted.resource(), wanted.namespace(), wanted.name())
+                    .isEmpty()) {
+                reconcile(wanted)
+                        .ifPresentOrElse(
+                                reason ->
+                                        LOG.atWarn()
+                                                .addKeyValue("reason", reason)
+                                                .log(
+                                                        "cannot recreate a bootstrap object; will retry"),
+                                () ->
+                                        LOG.atInfo()
+                                                .addKeyValue("path", pathOf(wanted, true))
+                                                .log("recreated a deleted bootstrap object"));
+            }
         }
     }
 

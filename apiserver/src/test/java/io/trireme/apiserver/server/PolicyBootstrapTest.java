@@ -83,4 +83,16 @@ class PolicyBootstrapTest {
         awaitDone();
         assertEquals(List.of("POST /api/v1/namespaces/n/configmaps"), sent);
     }
+
+    @Test
+    void onlyTheFirstServerRecreatesADeletedObject() throws InterruptedException {
+        objects.put(MAPS, json("a"));
+        bootstrap.restore();
+        assertEquals(List.of(), sent);
+
+        first.set(true);
+        bootstrap.restore();
+
+        assertEquals(List.of("POST /api/v1/namespaces/n/configmaps"), sent);
+    }
 }
