@@ -14,7 +14,10 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
@@ -34,7 +37,12 @@ final class KubernetesEndpoints implements Chore {
     private final RegistryConfig config;
     private final String family;
     private final ServerLease lease;
+    private final Optional<String> self;
     private volatile boolean advertised;
+    private volatile Set<String> excluded = Set.of();
+
+    /** Each exclusion revokes once, so that a server that disagrees and can write does not flap. */
+    private final Set<String> revoked = new HashSet<>();
 
     /**
      * @param slices the EndpointSlices
@@ -53,9 +61,13 @@ final class KubernetesEndpoints implements Chore {
         this.deletion = deletion;
         this.config = config;
         family = ServiceRanges.families(config.services().cidr()).getFirst();
+        self = config.endpoint().identity().map(RegistryConfig.Identity::name);
         lease =
                 new ServerLease(
-                        store, config.endpoint().address().orElse(""), config.endpoint().port());
+                        store,
+                        self,
+                        config.endpoint().address().orElse(""),
+                        config.endpoint().port());
     }
 
     /** Whether this server is to be an endpoint; takes effect in the next round. */
@@ -63,9 +75,22 @@ final class KubernetesEndpoints implements Chore {
         advertised = wanted && config.endpoint().address().isPresent();
     }
 
+    /** As {@link ResourceApi#excludeEndpoints}; takes effect in the next round. */
+    void exclude(Set<String> servers) {
+        excluded = Set.copyOf(servers);
+    }
+
     @Override
     public void round() throws InterruptedException {
-        if (advertised) {
+        Set<String> unhealthy = excluded;
+        revoked.retainAll(unhealthy);
+        if (advertised && self.filter(unhealthy::contains).isEmpty()) {
+            for (String server : unhealthy) {
+                if (!revoked.contains(server)) {
+                    ServerLease.revoke(store, server);
+                    revoked.add(server);
+                }
+            }
             lease.hold();
         } else if (lease.held()) {
             lease.release();

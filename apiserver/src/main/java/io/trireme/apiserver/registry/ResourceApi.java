@@ -66,6 +66,7 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -440,6 +441,15 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
      */
     public AutoCloseable advertise() {
         return upkeep.advertise();
+    }
+
+    /**
+     * Removes the named servers from the endpoints of the Service {@code kubernetes}; does not
+     * block. This server stays out until a later call omits it. Another one is removed once, and
+     * may add itself again.
+     */
+    public void excludeEndpoints(Set<String> servers) {
+        upkeep.excludeEndpoints(servers);
     }
 
     /** As {@link Housekeeping#roundNow}, of Services' addresses. */

@@ -16,8 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An API server's claim to be alive: a key of the store, named by the server's address, that goes
@@ -32,13 +34,18 @@ final class ServerLease {
     private static final Logger log = LoggerFactory.getLogger(ServerLease.class);
     private static final String PREFIX = "/trireme/masterleases/";
 
+    /** A second key of the same lease, by which others find the claim of a named server. */
+    private static final String NAME_PREFIX = "/trireme/masternames/";
+
     private final Store store;
+    private final Optional<String> name;
     private final Bytes key;
     private final Bytes value;
     private LeaseId lease = LeaseId.NONE;
 
-    ServerLease(Store store, String address, int port) {
+    ServerLease(Store store, Optional<String> name, String address, int port) {
         this.store = store;
+        this.name = name;
         key = Bytes.utf8(PREFIX + address);
         value = Bytes.utf8(Integer.toString(port));
     }
@@ -67,6 +74,21 @@ final class ServerLease {
             case RangeOutcome.Compacted _, RangeOutcome.Future _ ->
                     throw new IllegalStateException("a read of the present named a revision");
         };
+    }
+
+    /** Ends the claim of another server, which may be unable to write. */
+    static void revoke(Store store, String server) {
+        if (store.range(RangeRequest.of(nameKey(server))) instanceof RangeOutcome.Found found
+                && !found.entries().isEmpty()) {
+            store.leases().revoke(found.entries().getFirst().lease());
+            log.atInfo()
+                    .addKeyValue("server", server)
+                    .log("unhealthy server removed from the endpoints of the kubernetes Service");
+        }
+    }
+
+    private static Bytes nameKey(String server) {
+        return Bytes.utf8(NAME_PREFIX + server);
     }
 
     boolean held() {
@@ -103,8 +125,13 @@ final class ServerLease {
 
     /** A lease that ended meanwhile leaves the claim to the next round. */
     private void claim() {
-        var put = new Operation.Put(key, value, PutOptions.leased(lease));
-        var outcome = store.commitOverQuota(new Transaction(List.of(), List.of(put), List.of()));
+        var puts = new ArrayList<Operation>();
+        puts.add(new Operation.Put(key, value, PutOptions.leased(lease)));
+        name.ifPresent(
+                server ->
+                        puts.add(
+                                new Operation.Put(nameKey(server), key, PutOptions.leased(lease))));
+        var outcome = store.commitOverQuota(new Transaction(List.of(), puts, List.of()));
         if (outcome.refusal().isPresent()) {
             lease = LeaseId.NONE;
             return;

@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A server's independent maintenance loops: bootstrap objects, the server's own objects, names and
@@ -218,6 +219,12 @@ final class ServerMaintenance implements AutoCloseable {
     /** A remote API may be available now, or no longer. */
     void remotesChanged() {
         remotes.wake();
+    }
+
+    /** As {@link ResourceApi#excludeEndpoints}. */
+    void excludeEndpoints(Set<String> servers) {
+        endpoints.exclude(servers);
+        own.wake();
     }
 
     /** As {@link ResourceApi#advertise}. */

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 
@@ -102,6 +103,48 @@ final class KubernetesEndpointsTest {
                 slice.json().path("ports").toString());
         var skip = "/metadata/labels/endpointslice.kubernetes.io~1skip-mirror";
         assertEquals("true", a.get(ENDPOINTS).text(skip));
+    }
+
+    private TestRegistry named(String name, String address) throws InterruptedException {
+        var server =
+                server(
+                        RegistryConfig.defaults()
+                                .withAdvertised(Optional.of(address), 6443)
+                                .withIdentity(
+                                        new RegistryConfig.Identity(name, name, name + ":6443")));
+        var _ = server.api.advertise();
+        round(server);
+        return server;
+    }
+
+    @Test
+    void serverThatCannotWriteIsRemovedByAnotherAndMayComeBack() throws InterruptedException {
+        var a = named("a", A);
+        named("b", B).api.close();
+
+        a.api.excludeEndpoints(Set.of("b", "unknown"));
+        round(a);
+        assertEquals(List.of(A), addresses(a));
+        assertEquals(List.of(A), older(a));
+
+        named("b", B);
+        round(a);
+        assertEquals(List.of(A, B), addresses(a));
+    }
+
+    @Test
+    void serverStaysOutWhileItExcludesItself() throws InterruptedException {
+        var a = named("a", A);
+        var b = named("b", B);
+
+        b.api.excludeEndpoints(Set.of("b"));
+        round(b);
+        round(b);
+        assertEquals(List.of(A), addresses(a));
+
+        b.api.excludeEndpoints(Set.of());
+        round(b);
+        assertEquals(List.of(A, B), addresses(a));
     }
 
     @Test
