@@ -236,3 +236,24 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: shop, pod: web, container: bad, severity: ticket}
             exp_annotations: {summary: "bad of shop/web hits its CPU limit in 75% of all periods."}
+  - interval: 1m
+    input_series:
+      - {series: 'trireme_server_unhealthy{instance="a",member="bad",cause="disk"}', values: 1x30}
+      - {series: 'trireme_server_unhealthy{instance="b",member="bad",cause="disk"}', values: 1x30}
+      - {series: 'trireme_server_unhealthy{instance="a",member="good",cause="disk"}', values: 1 0x29}
+    alert_rule_test:
+      - alertname: TriremeServerUnhealthy
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {member: bad, cause: disk, severity: ticket}
+            exp_annotations: {summary: "bad is unhealthy (disk). trireme status shows the details."}
+  - interval: 1m
+    input_series:
+      - {series: 'trireme_component_stalled{instance="bad",name="scheduler"}', values: 1x30}
+      - {series: 'trireme_component_stalled{instance="good",name="scheduler"}', values: 1 0x29}
+    alert_rule_test:
+      - alertname: TriremeComponentStalled
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {instance: bad, name: scheduler, severity: page}
+            exp_annotations: {summary: "The scheduler on bad holds its Lease and gets no work done. trireme status shows the cause."}

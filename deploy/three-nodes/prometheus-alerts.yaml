@@ -8,6 +8,18 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped. Restore it: if another server fails, the cluster loses its quorum."
+      - alert: TriremeServerUnhealthy
+        expr: max by (member, cause) (trireme_server_unhealthy) == 1
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.member }} is unhealthy ({{ $labels.cause }}). trireme status shows the details."
+      - alert: TriremeComponentStalled
+        expr: trireme_component_stalled == 1
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "The {{ $labels.name }} on {{ $labels.instance }} holds its Lease and gets no work done. trireme status shows the cause."
       - alert: TriremeServerRestarts
         expr: changes(process_start_time_seconds{job="trireme"}[1h]) > 2
         labels: {severity: ticket}

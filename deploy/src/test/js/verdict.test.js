@@ -92,3 +92,21 @@ test("components without a leader are named in plain words", () => {
         /^Degraded: The store has no leader\. The controller manager has no leader\./,
     );
 });
+
+test("an unhealthy server is named with its cause, even while it is ready", () => {
+    const [answer] = answers((cluster) => {
+        Object.assign(cluster.quorum, { healthy: 2, failuresTolerated: 0 });
+        cluster.servers[2].unhealthy = "no disk sync has finished for 4 s";
+    });
+    assert.equal(
+        answer,
+        "Degraded: c: no disk sync has finished for 4 s. The next server failure stops writes.",
+    );
+});
+
+test("a leader that gets no work done degrades the cluster", () => {
+    const [answer] = answers((cluster) => {
+        Object.assign(cluster.leaders.at(-1), { role: "scheduler", stalled: "cannot list pods" });
+    });
+    assert.match(answer, /^Degraded: The scheduler is stalled\./);
+});

@@ -47,6 +47,7 @@ import io.trireme.deploy.status.ClusterRoutes;
 import io.trireme.deploy.status.ElectedLeases;
 import io.trireme.deploy.status.EtcdCallMetrics;
 import io.trireme.deploy.status.EtcdMetrics;
+import io.trireme.deploy.status.OwnHealth;
 import io.trireme.deploy.status.OwnReport;
 import io.trireme.deploy.status.StatusRoutes;
 import io.trireme.deploy.status.StoreReadiness;
@@ -120,11 +121,13 @@ public final class ControlPlane implements AutoCloseable {
         var _ = encryption.fault().thenAccept(fault::complete);
         encryption.start();
         certificates.onChange(config.raftCertificate(), store::reloadTls);
+        var health = new OwnHealth(store::health, store.members());
         var sources =
                 new ArrayList<MetricSource>(
                         List.of(
                                 new EtcdMetrics(store),
                                 new VersionMetrics(store),
+                                health,
                                 certificates.metrics()));
         scheduler.metrics().ifPresent(sources::add);
         var backups = parts.add(ScheduledBackups.start(config, store, clock));
@@ -151,7 +154,8 @@ public final class ControlPlane implements AutoCloseable {
                 resources
                         .fault()
                         .thenAccept(cause -> roleStopped("the watch cache stopped", cause));
-        List<Readiness> ready = List.of(new StoreReadiness(store), resources.readiness());
+        List<Readiness> ready =
+                List.of(new StoreReadiness(store, store::health), resources.readiness());
         BooleanSupplier leadsLog = () -> store.status().role() == StoreStatus.Role.LEADER;
         var kubelets =
                 new KubeletClient(
@@ -161,7 +165,8 @@ public final class ControlPlane implements AutoCloseable {
         var monitoring =
                 new MonitoringRoutes(
                         config.apiAdvertise(), store.members(), resources.reader(), kubelets);
-        var report = new OwnReport(config, BuildVersion.RELEASE, store, certificates, backups);
+        var report =
+                new OwnReport(config, BuildVersion.RELEASE, store, certificates, backups, health);
         var monitor =
                 parts.add(
                         new ClusterMonitor(
@@ -230,7 +235,7 @@ public final class ControlPlane implements AutoCloseable {
         certificates.onChange(config.apiCertificate(), api::reloadTls);
         parts.add(certificates).start();
         monitor.start(api::failingChecks);
-        virtualIp.holdWhile(api::ready);
+        virtualIp.holdWhile(api::ready, () -> store.health().shouldYield());
 
         var leases = new ElectedLeases(resources.reader());
         parts.add(
@@ -238,6 +243,14 @@ public final class ControlPlane implements AutoCloseable {
                         config.name(),
                         () -> leadsLog.getAsBoolean() && store.members().all().size() > 1,
                         () -> leases.ofComponents(config.scheduler().enabled())));
+        var roles =
+                new Roles.Parts(
+                        config,
+                        controllerConfig,
+                        store.members(),
+                        store::ping,
+                        store::health,
+                        user -> client(api, user));
         parts.add(
                 LateStart.when(
                         StartupReadiness.logged(api::failingChecks),
@@ -246,21 +259,18 @@ public final class ControlPlane implements AutoCloseable {
                                     Membership.recordOwnAddress(config, store.members());
                                     return resources.advertise();
                                 },
+                                () ->
+                                        UnhealthyEndpoints.start(
+                                                store::health,
+                                                leadsLog,
+                                                resources::excludeEndpoints),
                                 () -> ResourceMetrics.start(metricsServer, api, store),
                                 // Last, so that it is the first to stop: others wait for its
                                 // leases.
                                 () ->
-                                        Roles.open(
-                                                new Roles.Parts(
-                                                        config,
-                                                        controllerConfig,
-                                                        store.members(),
-                                                        store::ping,
-                                                        user -> client(api, user)),
-                                                scheduler,
-                                                clock,
-                                                random,
-                                                metrics)),
+                                        health.track(
+                                                Roles.open(
+                                                        roles, scheduler, clock, random, metrics))),
                         cause ->
                                 roleStopped(
                                         "controller manager and scheduler failed to start",

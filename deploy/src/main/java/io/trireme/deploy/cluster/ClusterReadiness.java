@@ -120,10 +120,11 @@ public final class ClusterReadiness {
         last = status;
         String missing = "";
         for (ServerStatus server : status.servers()) {
-            if (server.ready()) {
+            Optional<String> problem = status.findProblem(server);
+            if (problem.isEmpty()) {
                 tell(server.name(), "ready", progress);
             } else {
-                missing = server.name() + " (" + server.reason() + ")";
+                missing = server.name() + " (" + problem.get() + ")";
             }
         }
         for (String leader : LEADERS) {

@@ -16,14 +16,14 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** Shows who leads what; exit code 0 if all servers are ready and all local nodes run, else 1. */
+/** Shows who leads what; exit code 0 if the cluster is healthy and all local nodes run, else 1. */
 @Command(
         name = "status",
         description = {
             "Shows the leaders, and each server's readiness, replication lag and version.",
             "Servers respond from memory, so this works without a quorum; the output then shows",
-            "how old the data is. Exits with 1 when a server is not ready, or a process of a",
-            "local cluster's real node is down."
+            "how old the data is. Exits with 1 when a server is not ready or unhealthy, a",
+            "leader is stalled, or a process of a local cluster's real node is down."
         },
         mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
@@ -58,7 +58,7 @@ public final class StatusCommand implements Callable<Integer> {
                 }
                 out.flush();
                 if (!watch) {
-                    return status.allReady() && nodes.stream().allMatch(LocalNodeStatus::running)
+                    return status.isHealthy() && nodes.stream().allMatch(LocalNodeStatus::running)
                             ? 0
                             : 1;
                 }

@@ -46,9 +46,9 @@ public final class UpgradeCommand implements Runnable {
             name = "check",
             description = {
                 "Says whether it is safe to stop a server now.",
-                "It is if the others are ready, have caught up and form a quorum, and no membership",
-                "change or snapshot transfer is in progress. Exits with 1 if it is not, or if that",
-                "is unknown."
+                "It is if the others are healthy, have caught up, have loaded their informers and",
+                "form a quorum, and no membership change or snapshot transfer is in progress. Exits",
+                "with 1 if it is not, or if that is unknown."
             },
             mixinStandardHelpOptions = true)
     int check(

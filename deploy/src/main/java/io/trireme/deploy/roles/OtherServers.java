@@ -30,15 +30,22 @@ final class OtherServers implements Rivals {
     private final RolePreference preference;
     private final Members members;
     private final SilenceWatch silence;
+    private final HealthWatch health;
 
     /**
      * @param self this server's name, by which members and holders of Leases are known too
      */
-    OtherServers(String self, RolePreference preference, Members members, SilenceWatch silence) {
+    OtherServers(
+            String self,
+            RolePreference preference,
+            Members members,
+            SilenceWatch silence,
+            HealthWatch health) {
         this.self = requireNonNull(self, "self");
         this.preference = requireNonNull(preference, "preference");
         this.members = requireNonNull(members, "members");
         this.silence = requireNonNull(silence, "silence");
+        this.health = requireNonNull(health, "health");
     }
 
     @Override
@@ -71,6 +78,16 @@ final class OtherServers implements Rivals {
     @Override
     public void awaitSilence(String holder) throws InterruptedException {
         silence.await(holder);
+    }
+
+    @Override
+    public void awaitUnhealthy(String holder) throws InterruptedException {
+        health.awaitUnhealthy(holder);
+    }
+
+    @Override
+    public boolean shouldYield() {
+        return health.shouldYield();
     }
 
     private enum Contact {

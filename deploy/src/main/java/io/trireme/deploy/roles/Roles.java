@@ -9,24 +9,29 @@ import io.trireme.controllers.ControllerManager;
 import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.scheduling.BuiltInScheduler;
+import io.trireme.deploy.status.OwnHealth;
 import io.trireme.election.ElectionConfig;
 import io.trireme.scheduler.Scheduler;
 import io.trireme.scheduler.SchedulerConfig;
 import io.trireme.store.Members;
+import io.trireme.store.health.Health;
 
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
  * Controller manager and scheduler of one server, warm from the start and at work while they lead.
  */
-public final class Roles implements AutoCloseable {
+public final class Roles implements OwnHealth.Components, AutoCloseable {
     private static final int COUNT = 2;
     private static final RolePreference CONTROLLERS = new RolePreference(0, COUNT);
     private static final RolePreference SCHEDULER = new RolePreference(1, COUNT);
@@ -55,6 +60,7 @@ public final class Roles implements AutoCloseable {
             ControllerManagerConfig controllers,
             Members members,
             Function<String, CompletableFuture<Void>> ping,
+            Supplier<Health> health,
             Function<String, ApiClient> clients) {
         private ClusterKeys keys() {
             ClusterKeys keys = controllers.cluster().keys();
@@ -73,7 +79,12 @@ public final class Roles implements AutoCloseable {
                     server.leases().length(),
                     server.leases().renewDeadline(),
                     server.leases().retryPeriod(),
-                    new OtherServers(server.name(), preference, members, silence));
+                    new OtherServers(
+                            server.name(),
+                            preference,
+                            members,
+                            silence,
+                            new HealthWatch(health, ping)));
         }
     }
 
@@ -152,6 +163,19 @@ public final class Roles implements AutoCloseable {
                 resign.run();
             }
         };
+    }
+
+    @Override
+    public boolean isLoading() {
+        return controllers.isLoading() || scheduler.filter(Scheduler::isLoading).isPresent();
+    }
+
+    @Override
+    public SortedMap<String, String> stalls() {
+        var stalls = new TreeMap<String, String>();
+        controllers.findStall().ifPresent(cause -> stalls.put("controller-manager", cause));
+        scheduler.flatMap(Scheduler::findStall).ifPresent(cause -> stalls.put("scheduler", cause));
+        return stalls;
     }
 
     /**

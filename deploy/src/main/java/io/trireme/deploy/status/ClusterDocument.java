@@ -80,6 +80,8 @@ record ClusterDocument(
                         silentOnReadiness
                                 ? "the first release does not report its readiness"
                                 : server.notReady())
+                .put("unhealthy", view.findCause(server).orElse(null))
+                .put("loading", server.health().loading())
                 .put("role", view.role(server))
                 .put("voter", server.votes())
                 .put("term", view.term(server).orElse(null))
@@ -105,6 +107,7 @@ record ClusterDocument(
                 .put("leader", leader)
                 .put("server", leader)
                 .putNull("token")
+                .putNull("stalled")
                 .put("since", text(elected))
                 .put("ageSeconds", Times.seconds(view.contactAge()))
                 .put("lapsed", leader != null && view.leader().isEmpty());
@@ -121,7 +124,8 @@ record ClusterDocument(
                                     .orElse(null))
                     .put("since", text(holder.flatMap(_ -> Times.parse(lease.lease().since()))))
                     .put("ageSeconds", Times.seconds(Optional.of(lease.age())))
-                    .put("lapsed", lease.isLapsed());
+                    .put("lapsed", lease.isLapsed())
+                    .put("stalled", view.findStall(lease).orElse(null));
         }
     }
 

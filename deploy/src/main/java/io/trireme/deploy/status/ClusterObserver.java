@@ -109,6 +109,10 @@ final class ClusterObserver implements AutoCloseable {
                         new Cursor(process, recent.isEmpty() ? after : recent.lastKey())));
     }
 
+    HealthFindings health() {
+        return own.health();
+    }
+
     EventLog events() {
         return events;
     }

@@ -47,8 +47,30 @@ public record ClusterStatus(
         return Comparator.comparing(LeaseStatus::renewed).reversed();
     }
 
-    public boolean allReady() {
-        return servers.stream().allMatch(ServerStatus::ready);
+    /** Whether all servers are ready and healthy, and no leader is stalled. */
+    public boolean isHealthy() {
+        return servers.stream().allMatch(server -> findProblem(server).isEmpty())
+                && leaders.keySet().stream().allMatch(name -> findStall(name).isEmpty());
+    }
+
+    /** Why a server is unhealthy or not ready. */
+    public Optional<String> findProblem(ServerStatus server) {
+        return findCause(server)
+                .or(() -> Optional.of(server.reason()).filter(_ -> !server.ready()));
+    }
+
+    /** Why the health model finds a server unhealthy. One that is down has a better explanation. */
+    Optional<String> findCause(ServerStatus server) {
+        return HealthFindings.findCause(server, servers)
+                .filter(_ -> server.state() != ServerStatus.State.DOWN);
+    }
+
+    /** Why the leader of one of {@link #leaders} gets no work done. */
+    Optional<String> findStall(String component) {
+        return servers.stream()
+                .filter(server -> server.name().equals(leaders.get(component).holder()))
+                .findFirst()
+                .flatMap(server -> server.health().findStall(component));
     }
 
     /**
@@ -156,6 +178,8 @@ public record ClusterStatus(
             server.pid().ifPresentOrElse(pid -> one.put("pid", pid), () -> one.putNull("pid"));
             one.put("apiAddress", server.apiAddress());
             one.put("ready", server.ready());
+            one.put("unhealthy", findCause(server).orElse(null));
+            one.put("loading", server.health().loading());
             one.put("state", server.state().label());
             one.put("version", server.versions().map(ServerStatus.Versions::server).orElse(null));
             if (!server.reason().isEmpty()) {
@@ -183,8 +207,10 @@ public record ClusterStatus(
                         leads.putObject(name)
                                 .put("holder", lease.holder())
                                 .put("lapsed", lease.lapsed())
+                                .put("stalled", findStall(name).orElse(null))
                                 .put("since", lease.since())
                                 .put("transitions", lease.transitions()));
+        root.put("healthy", isHealthy());
         root.put("quorum", hasQuorum());
         root.put("quorumKnown", isQuorumKnown());
         root.put("clusterVersion", clusterVersion().orElse(null));

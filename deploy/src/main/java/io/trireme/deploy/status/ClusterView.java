@@ -127,10 +127,22 @@ record ClusterView(
         return servers.stream().filter(ServerView::isReachable);
     }
 
-    /** Whether a member could carry the cluster: reachable, ready and caught up. */
+    /** Why the health model finds a member unhealthy. */
+    Optional<String> findCause(ServerView server) {
+        return HealthFindings.findCause(server, servers);
+    }
+
+    /** Why the holder of a Lease gets no work done. */
+    Optional<String> findStall(LeaseView lease) {
+        return lease.holder()
+                .flatMap(this::find)
+                .flatMap(holder -> holder.health().findStall(lease.role()));
+    }
+
+    /** Whether a member could carry the cluster: ready, making progress and caught up. */
     boolean isHealthy(ServerView server) {
-        return server.isReachable()
-                && server.notReady().isEmpty()
+        return server.ready()
+                && findCause(server).isEmpty()
                 // The first release gives no record of its followers, and so no comparable lag.
                 && (leader().filter(ServerView::isFirstRelease).isPresent()
                         || lag(server).orElse(0L) <= UpgradeCheck.LAG_MAX_ENTRIES);

@@ -21,7 +21,8 @@ record HaLevels(List<Level> levels) {
     /**
      * The facts that decide the levels. Servers are counted if they are healthy.
      *
-     * @param backups whether a server takes scheduled backups, and its last attempt did not fail
+     * @param backups whether a server takes scheduled backups, has one, and its last attempt did
+     *     not fail
      * @param schedulers the servers that run the built-in scheduler
      * @param realNodes the ready nodes that are not hollow
      * @param fastFailover whether all servers have {@code node-failover: fast}
@@ -45,7 +46,11 @@ record HaLevels(List<Level> levels) {
             boolean upgradable = view.servers().stream().noneMatch(ServerView::isFirstRelease);
             return new Facts(
                     known.stream()
-                            .anyMatch(one -> one.backups().scheduled() && !one.backups().failing()),
+                            .anyMatch(
+                                    one ->
+                                            one.backups().scheduled()
+                                                    && one.backups().last().isPresent()
+                                                    && !one.backups().failing()),
                     view.voters(),
                     view.failuresTolerated(),
                     healthy.size(),
@@ -75,7 +80,7 @@ record HaLevels(List<Level> levels) {
                                 "survives data loss, by a backup",
                                 facts.backups()
                                         ? ""
-                                        : "scheduled backups that succeed (backup-interval, backup-dir)"),
+                                        : "scheduled backups that have succeeded (backup-interval, backup-dir); the first is due within 5 minutes of the start"),
                         level(2, "survives the loss of a store member", store(facts)),
                         level(
                                 3,

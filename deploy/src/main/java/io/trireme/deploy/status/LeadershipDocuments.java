@@ -45,6 +45,7 @@ final class LeadershipDocuments {
                     // Released commands count every other role as a voter.
                     .put("role", server.votes() ? view.role(server) : "learner")
                     .put("reachable", server.isReachable())
+                    .put("unhealthy", view.findCause(server).orElse(null))
                     .put("ageSeconds", Times.seconds(server.age()))
                     .put("index", server.raft().map(ServerReport.Raft::index).orElse(null))
                     .put("lag", view.lag(server).orElse(null));

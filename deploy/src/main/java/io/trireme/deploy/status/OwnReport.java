@@ -26,6 +26,7 @@ public final class OwnReport {
     private final RatisStore store;
     private final CertificateRotation certificates;
     private final ScheduledBackups backups;
+    private final OwnHealth health;
     private volatile Supplier<String> notReady = () -> "the server is starting";
 
     // Guarded by this.
@@ -38,12 +39,14 @@ public final class OwnReport {
             String release,
             RatisStore store,
             CertificateRotation certificates,
-            ScheduledBackups backups) {
+            ScheduledBackups backups,
+            OwnHealth health) {
         this.config = config;
         this.release = release;
         this.store = store;
         this.certificates = certificates;
         this.backups = backups;
+        this.health = health;
         this.writeCounts = store.metrics().proposals().counts();
     }
 
@@ -105,7 +108,12 @@ public final class OwnReport {
                         certificates.findExpiry(), certificates.isRenewable()),
                 new ServerReport.Backups(
                         backups.isScheduled(), backups.isFailing(), backups.findLast()),
-                writes());
+                writes(),
+                Optional.of(health()));
+    }
+
+    HealthFindings health() {
+        return health.report();
     }
 
     private synchronized WriteRates writes() {

@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import io.trireme.store.Bytes;
 
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.util.List;
@@ -38,5 +39,13 @@ final class ReportExchange {
 
     static <T extends Record> T decode(Bytes bytes, Class<T> type) {
         return JSON.readValue(bytes.array(), type);
+    }
+
+    static JsonNode toTree(Record message) {
+        return JSON.valueToTree(message);
+    }
+
+    static <T extends Record> T fromTree(JsonNode tree, Class<T> type) {
+        return JSON.treeToValue(tree, type);
     }
 }

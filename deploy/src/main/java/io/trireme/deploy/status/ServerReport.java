@@ -1,5 +1,7 @@
 package io.trireme.deploy.status;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,6 +37,7 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
 
     /**
      * @param notReady the failing checks of {@code /readyz}; empty if it is ready
+     * @param health empty from an older server
      */
     record Details(
             String release,
@@ -44,7 +47,8 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
             Setup setup,
             Certificates certificates,
             Backups backups,
-            WriteRates writes) {}
+            WriteRates writes,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HealthFindings> health) {}
 
     /**
      * @param scheduler whether it runs the built-in scheduler

@@ -31,13 +31,15 @@ public record ServerStatus(
         SortedMap<String, LeaseStatus> leases,
         State state,
         Optional<Versions> versions,
-        String secretsUnencrypted) {
+        String secretsUnencrypted,
+        HealthFindings health)
+        implements HealthFindings.Reporter {
     public ServerStatus {
         requireNonNull(name, "name");
         requireNonNull(apiAddress, "apiAddress");
     }
 
-    /** Without a report on encryption. */
+    /** Without a report on encryption or health. */
     public ServerStatus(
             String name,
             Optional<Long> pid,
@@ -48,7 +50,18 @@ public record ServerStatus(
             SortedMap<String, LeaseStatus> leases,
             State state,
             Optional<Versions> versions) {
-        this(name, pid, apiAddress, ready, reason, raft, leases, state, versions, "");
+        this(
+                name,
+                pid,
+                apiAddress,
+                ready,
+                reason,
+                raft,
+                leases,
+                state,
+                versions,
+                "",
+                HealthFindings.NONE);
     }
 
     /** Without versions; down if it has no {@code raft}. */

@@ -18,7 +18,8 @@ record ServerView(
         Contact contact,
         String failure,
         Optional<ServerReport> report,
-        Optional<Duration> age) {
+        Optional<Duration> age)
+        implements HealthFindings.Reporter {
     /** The result of the last poll. */
     enum Contact {
         NOT_POLLED,
@@ -29,8 +30,22 @@ record ServerView(
         SILENT
     }
 
-    String name() {
+    @Override
+    public String name() {
         return member.id();
+    }
+
+    @Override
+    public boolean ready() {
+        return isReachable() && notReady().isEmpty();
+    }
+
+    @Override
+    public HealthFindings health() {
+        return details()
+                .filter(_ -> isReachable())
+                .flatMap(ServerReport.Details::health)
+                .orElse(HealthFindings.NONE);
     }
 
     boolean votes() {

@@ -225,7 +225,10 @@ public final class StatusReader implements AutoCloseable {
                 leases,
                 State.UP,
                 Optional.of(versions(root)),
-                root.path("secretsUnencrypted").asString(""));
+                root.path("secretsUnencrypted").asString(""),
+                root.has("health")
+                        ? ReportExchange.fromTree(root.get("health"), HealthFindings.class)
+                        : HealthFindings.NONE);
     }
 
     @Override

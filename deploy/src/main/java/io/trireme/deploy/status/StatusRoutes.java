@@ -112,6 +112,7 @@ public final class StatusRoutes implements ApiHandler {
         String reason = notReadyReason();
         root.put("ready", reason.isEmpty());
         root.put("reason", reason);
+        root.set("health", ReportExchange.toTree(observer.health()));
         root.put("version", ClusterVersion.CURRENT.value());
         root.put("clusterVersion", store.clusterVersion().value());
         root.put("secretsUnencrypted", plaintextReason.get());

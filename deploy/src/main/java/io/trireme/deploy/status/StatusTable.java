@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Prints a cluster's status for people: columns padded, ages as kubectl writes them. */
 public final class StatusTable {
@@ -27,7 +28,7 @@ public final class StatusTable {
                             server.name(),
                             server.pid().map(String::valueOf).orElse("-"),
                             server.apiAddress(),
-                            readiness(server),
+                            readiness(server, status),
                             raft.map(ServerStatus.Raft::role).orElse(server.state().label()),
                             raft.map(one -> String.valueOf(one.term())).orElse("-"),
                             raft.map(one -> String.valueOf(one.appliedIndex())).orElse("-"),
@@ -102,17 +103,44 @@ public final class StatusTable {
                     "the store is full (quota-backend-bytes): creates and updates are"
                             + " rejected until objects are deleted; reads and deletes still work");
         }
-        status.servers().stream()
-                .filter(server -> !server.ready() && !server.reason().isEmpty())
-                .forEach(server -> notes.add(server.name() + ": " + server.reason()));
+        status.servers().forEach(server -> notes.addAll(serverNotes(server, status)));
+        for (var leader : status.leaders().entrySet()) {
+            status.findStall(leader.getKey())
+                    .ifPresent(
+                            cause ->
+                                    notes.add(
+                                            "%s on %s is stalled: %s"
+                                                    .formatted(
+                                                            leader.getKey(),
+                                                            leader.getValue().holder(),
+                                                            cause)));
+        }
         return notes;
     }
 
-    private static String readiness(ServerStatus server) {
+    private static List<String> serverNotes(ServerStatus server, ClusterStatus status) {
+        var notes = new ArrayList<String>();
+        Optional<String> cause = status.findCause(server);
+        cause.ifPresent(text -> notes.add(server.name() + ": " + text));
+        if (!server.ready()
+                && !server.reason().isEmpty()
+                && cause.filter(server.reason()::endsWith).isEmpty()) {
+            notes.add(server.name() + ": " + server.reason());
+        }
+        if (server.ready() && server.health().loading()) {
+            notes.add(UpgradeCheck.loading(server.name()));
+        }
+        return notes;
+    }
+
+    private static String readiness(ServerStatus server, ClusterStatus status) {
         if (server.state() == ServerStatus.State.UNKNOWN) {
             return "unknown";
         }
-        return server.ready() ? "yes" : "no";
+        if (!server.ready()) {
+            return "no";
+        }
+        return status.findCause(server).isPresent() ? "unhealthy" : "yes";
     }
 
     private static String versionNote(ClusterStatus status, int version) {

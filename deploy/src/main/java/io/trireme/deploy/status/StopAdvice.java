@@ -2,6 +2,7 @@ package io.trireme.deploy.status;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Whether a server can be stopped without an outage, and one sentence on why. Pure. */
 record StopAdvice(boolean safe, String reason) {
@@ -16,7 +17,8 @@ record StopAdvice(boolean safe, String reason) {
                     view.voters() == 1
                             ? "It is the only voting member."
                             : "Without it, %d of %d voting members are healthy, and a quorum is %d."
-                                    .formatted(remaining, view.voters(), view.needed()));
+                                            .formatted(remaining, view.voters(), view.needed())
+                                    + causesOfOthers(server, view));
         }
         List<String> activities =
                 view.leader()
@@ -30,6 +32,11 @@ record StopAdvice(boolean safe, String reason) {
         if (!server.isReachable()) {
             return new StopAdvice(true, "It is unreachable, and the others form a quorum.");
         }
+        for (ServerView other : view.servers()) {
+            if (!other.equals(server) && other.ready() && other.health().loading()) {
+                return new StopAdvice(false, "Wait: " + UpgradeCheck.loading(other.name()) + ".");
+            }
+        }
         var roles = new ArrayList<String>();
         view.leader().filter(server::equals).ifPresent(_ -> roles.add("store"));
         view.leases().stream()
@@ -41,5 +48,17 @@ record StopAdvice(boolean safe, String reason) {
                         ? "It leads nothing, and the others form a quorum."
                         : "Leadership of the %s would move to another server."
                                 .formatted(String.join(" and the ", roles)));
+    }
+
+    private static String causesOfOthers(ServerView server, ClusterView view) {
+        return view.servers().stream()
+                .filter(other -> !other.equals(server))
+                .flatMap(
+                        other ->
+                                view
+                                        .findCause(other)
+                                        .map(cause -> " %s: %s.".formatted(other.name(), cause))
+                                        .stream())
+                .collect(Collectors.joining());
     }
 }

@@ -5,14 +5,17 @@ import static java.util.Objects.requireNonNull;
 import io.trireme.apiserver.Readiness;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
+import io.trireme.store.health.Health;
 
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * Whether this server's member of the store can serve: it knows a leader, has heard of it lately,
- * and is not far behind. From memory, so it costs nothing and works when nothing else does.
+ * and is not far behind, and need not yield to healthier members. From memory, so it costs nothing
+ * and works when nothing else does.
  */
 public final class StoreReadiness implements Readiness {
     /** What probes and scripts ask a Kubernetes API server for: {@code /readyz/etcd}. */
@@ -21,9 +24,11 @@ public final class StoreReadiness implements Readiness {
     private static final long LAG_MAX = 10_000;
 
     private final Store store;
+    private final Supplier<Health> health;
 
-    public StoreReadiness(Store store) {
+    public StoreReadiness(Store store, Supplier<Health> health) {
         this.store = requireNonNull(store, "store");
+        this.health = requireNonNull(health, "health");
     }
 
     /**
@@ -36,7 +41,10 @@ public final class StoreReadiness implements Readiness {
 
     @Override
     public SortedMap<String, String> checks() {
-        return check(reason(store.status()));
+        // Health comes first: the store's status may wait for the disk that has stalled.
+        Health now = health.get();
+        return check(
+                now.shouldYield() ? now.findOwn().orElseThrow().cause() : reason(store.status()));
     }
 
     private static SortedMap<String, String> check(String reason) {

@@ -26,8 +26,8 @@ public record UpgradeCheck(String server, List<String> problems, List<String> no
     public static UpgradeCheck withoutLeader(String server, ClusterStatus status) {
         var problems = new ArrayList<>(List.of("no Raft leader confirms a quorum"));
         status.servers().stream()
-                .filter(one -> !one.ready())
-                .forEach(one -> problems.add(notReady(one)));
+                .flatMap(one -> findProblem(one, status).stream())
+                .forEach(problems::add);
         return new UpgradeCheck(server, problems, List.of());
     }
 
@@ -60,6 +60,9 @@ public record UpgradeCheck(String server, List<String> problems, List<String> no
                     "without %s, the number of healthy voting members is %d, and a quorum is %d"
                             .formatted(server, healthyVoters, quorum));
         }
+        status.servers().stream()
+                .filter(one -> !one.name().equals(server) && one.ready() && one.health().loading())
+                .forEach(one -> problems.add(loading(one.name())));
         var notes = new ArrayList<String>();
         leader.get()
                 .versions()
@@ -75,6 +78,10 @@ public record UpgradeCheck(String server, List<String> problems, List<String> no
         return new UpgradeCheck(server, problems, notes);
     }
 
+    static String loading(String server) {
+        return "the informers of " + server + " are still loading";
+    }
+
     static String inProgress(String activity) {
         return "a " + activity.replace('-', ' ') + " is in progress";
     }
@@ -85,13 +92,20 @@ public record UpgradeCheck(String server, List<String> problems, List<String> no
         if (found.isEmpty()) {
             return Optional.of("the state of " + name + " is unknown: it has no API address");
         }
-        if (!found.get().ready()) {
-            return Optional.of(notReady(found.get()));
+        Optional<String> problem = findProblem(found.get(), status);
+        if (problem.isPresent()) {
+            return problem;
         }
         long lag = committed - found.get().raft().map(Raft::appliedIndex).orElse(0L);
         return lag > LAG_MAX_ENTRIES
                 ? Optional.of("%s is %d log entries behind".formatted(name, lag))
                 : Optional.empty();
+    }
+
+    private static Optional<String> findProblem(ServerStatus server, ClusterStatus status) {
+        return status.findCause(server)
+                .map(cause -> server.name() + ": " + cause)
+                .or(() -> server.ready() ? Optional.empty() : Optional.of(notReady(server)));
     }
 
     private static String notReady(ServerStatus server) {

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 public final class ApiVirtualIp implements AutoCloseable {
     private Optional<VirtualIp> election = Optional.empty();
     private volatile BooleanSupplier ready = () -> false;
+    private volatile BooleanSupplier yields = () -> false;
 
     private ApiVirtualIp() {}
 
@@ -93,7 +94,12 @@ public final class ApiVirtualIp implements AutoCloseable {
                         random);
         VirtualIp election;
         try {
-            election = VirtualIp.open(announcer, address, () -> opened.ready.getAsBoolean());
+            election =
+                    VirtualIp.open(
+                            announcer,
+                            address,
+                            () -> opened.ready.getAsBoolean(),
+                            () -> opened.yields.getAsBoolean());
         } catch (IOException e) {
             throw new ConfigException(
                     "api-virtual-ip needs an Ethernet device, CAP_NET_RAW and CAP_NET_ADMIN (docs/load-balancers.md): "
@@ -126,8 +132,10 @@ public final class ApiVirtualIp implements AutoCloseable {
 
     /**
      * @param isReady must not block
+     * @param shouldYield likewise; whether to give the address up at once
      */
-    public void holdWhile(BooleanSupplier isReady) {
+    public void holdWhile(BooleanSupplier isReady, BooleanSupplier shouldYield) {
+        yields = shouldYield;
         ready = isReady;
     }
 

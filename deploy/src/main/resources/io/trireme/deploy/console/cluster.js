@@ -113,11 +113,14 @@ export function servers(snapshot) {
  * @param {Server} server
  * @param {Snapshot} snapshot
  */
-function stateOf({ reachable, ready, reason, ageSeconds }, { age, stale }) {
+function stateOf({ reachable, ready, reason, unhealthy, ageSeconds }, { age, stale }) {
     if (!reachable) {
         const seen =
             ageSeconds === null ? "never seen" : `last seen ${duration(ageSeconds + age)} ago`;
         return [status("bad", "Unreachable"), h("small", {}, seen)];
+    }
+    if (unhealthy) {
+        return [status("bad", "Unhealthy"), h("small", {}, unhealthy)];
     }
     if (!ready) {
         const state =
@@ -159,6 +162,14 @@ function holderOf(leader, snapshot) {
     const name = leader.server ?? leader.leader;
     if (!name || !isLeading(leader)) {
         return [status("bad", "None"), name && h("small", {}, `was ${name}`)];
+    }
+    if (leader.stalled) {
+        return [
+            serverName(snapshot.cluster, name),
+            " ",
+            status("bad", "Stalled"),
+            h("small", {}, leader.stalled),
+        ];
     }
     const confirmed = snapshot.cluster.quorum.available && !snapshot.stale;
     const term = leader.since && `for ${since(leader.since, snapshot)}`;

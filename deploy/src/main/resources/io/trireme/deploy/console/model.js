@@ -8,6 +8,8 @@
  * @property {number | null} ageSeconds
  * @property {boolean | null} ready
  * @property {string | null} reason
+ * @property {string | null} [unhealthy] the cause
+ * @property {boolean} [loading]
  * @property {string} role
  * @property {boolean} voter
  * @property {number | null} term
@@ -28,6 +30,7 @@
  * @property {string | null} since
  * @property {number | null} ageSeconds
  * @property {boolean} lapsed
+ * @property {string | null} [stalled] the cause
  */
 
 /**

@@ -3,7 +3,7 @@
 import { count, duration, list } from "./format.js";
 import { isLeading } from "./model.js";
 
-/** @import {Cluster, Snapshot} from "./model.js" */
+/** @import {Cluster, Server, Snapshot} from "./model.js" */
 /** @typedef {"good" | "warning" | "bad" | "unknown"} Tone */
 /** @typedef {{tone: Tone, title: string, detail: string}} Answer */
 
@@ -66,21 +66,31 @@ function lastHealth(snapshot) {
 
 /** @param {Cluster} cluster */
 function faultsOf({ servers, leaders, quorum }) {
-    const running = servers.filter((one) => one.voter && one.reachable && one.ready !== false);
+    const running = servers.filter((one) => one.voter && !faultOf(one));
     const behind = running.length - quorum.healthy;
     return [
-        ...servers
-            .filter((server) => !server.reachable || server.ready === false)
-            .map(
-                (server) => `${server.name} is ${server.reachable ? "not ready" : "unreachable"}.`,
-            ),
+        ...servers.flatMap((server) => faultOf(server) ?? []),
         ...(behind > 0
             ? [`${count(behind, "voter")} ${behind === 1 ? "is" : "are"} catching up.`]
             : []),
         ...leaders
             .filter((leader) => !isLeading(leader))
             .map((leader) => `The ${leader.role.replaceAll("-", " ")} has no leader.`),
+        ...leaders
+            .filter((leader) => isLeading(leader) && leader.stalled)
+            .map((leader) => `The ${leader.role.replaceAll("-", " ")} is stalled.`),
     ];
+}
+
+/** @param {Server} server */
+function faultOf({ name, reachable, ready, unhealthy }) {
+    if (!reachable) {
+        return `${name} is unreachable.`;
+    }
+    if (unhealthy) {
+        return `${name}: ${unhealthy}.`;
+    }
+    return ready === false ? `${name} is not ready.` : null;
 }
 
 /** @param {Cluster} cluster */
@@ -112,6 +122,8 @@ export function maintenance({ cluster, stale }) {
         : {
               tone: "warning",
               title: `Only ${safe.join(" or ")}`,
-              detail: "The quorum needs the others.",
+              detail: running.some((server) => server.ready && server.loading)
+                  ? "The others must wait until its informers have loaded."
+                  : "The quorum needs the others.",
           };
 }

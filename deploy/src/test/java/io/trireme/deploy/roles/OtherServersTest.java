@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.deploy.FixedMembers;
 import io.trireme.ports.FreePorts;
 import io.trireme.store.Members;
+import io.trireme.store.health.Health;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -89,7 +90,14 @@ class OtherServersTest {
         var silence =
                 new SilenceWatch(
                         "s1", Duration.ofSeconds(8), members::all, _ -> new CompletableFuture<>());
-        var others = new OtherServers("s1", new RolePreference(0, 2), members, silence);
+        var others =
+                new OtherServers(
+                        "s1",
+                        new RolePreference(0, 2),
+                        members,
+                        silence,
+                        new HealthWatch(
+                                () -> Health.initial("s1"), _ -> new CompletableFuture<>()));
         thread =
                 Thread.ofVirtual()
                         .start(

@@ -269,6 +269,54 @@ final class ClusterDocumentsTest {
     }
 
     @Test
+    void unhealthyServerIsNamedAndLowersToleranceAndLevel() {
+        cluster.server("s1").backups = new Backups(true, false, Optional.of(TestView.START));
+        finds("s2", Map.of("s3", "its disk is slow"));
+
+        assertEquals(
+                List.of("null false", "null false", "its disk is slow true"),
+                servers("unhealthy", "safeToStop"));
+        assertTrue(servers("stopReason").getFirst().endsWith("is 2. s3: its disk is slow."));
+        assertEquals("true 0.08 2 0", quorum());
+        assertEquals(1, document().at("/level/reached").asInt());
+    }
+
+    @Test
+    void unhealthyServerIsBelievedOnlyAboutItself() {
+        finds("s1", Map.of("s3", "it lags"));
+        finds("s3", Map.of("s2", "no response", "s3", "it is cut off"));
+
+        assertEquals(List.of("null", "null", "it is cut off"), servers("unhealthy"));
+    }
+
+    @Test
+    void lastFindingsOfAnUnreachableServerAreIgnored() {
+        finds("s3", Map.of("s2", "no response"));
+        cluster.server("s3").contact = Contact.SILENT;
+
+        assertEquals("null", servers("unhealthy").get(1));
+    }
+
+    private void finds(String server, Map<String, String> unhealthy) {
+        cluster.server(server).health = Optional.of(new HealthFindings(unhealthy, false, Map.of()));
+    }
+
+    @Test
+    void noOtherServerMayStopWhileInformersLoad() {
+        cluster.server("s3").health = Optional.of(new HealthFindings(Map.of(), true, Map.of()));
+
+        assertEquals(List.of("false", "false", "true"), servers("safeToStop"));
+        assertEquals(
+                "Wait: the informers of s3 are still loading.", servers("stopReason").getFirst());
+    }
+
+    @Test
+    void scheduleWithoutABackupIsLevelZero() {
+        assertTrue(document().at("/backup/scheduled").asBoolean());
+        assertEquals(0, document().at("/level/reached").asInt());
+    }
+
+    @Test
     void noServerMayStopDuringAMembershipChange() {
         cluster.server("s2").activities = List.of("membership-change");
 
@@ -331,6 +379,7 @@ final class ClusterDocumentsTest {
 
     @Test
     void statusCommandShowsFailuresLevelAndWarnings() {
+        cluster.server("s1").backups = new Backups(true, false, Optional.of(TestView.START));
         cluster.server("s3").backups = new Backups(true, true, Optional.empty());
         var status = new ClusterStatus(List.of(), new TreeMap<>(), Availability.of(document()));
 

@@ -80,7 +80,7 @@ final class HaLevelsTest {
 
     @Test
     void levelsAboveAnUnmetOneNeedIt() {
-        var cluster = new TestView();
+        var cluster = withBackup();
         cluster.server("s3").contact = ServerView.Contact.REFUSED;
 
         var levels = HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES)).levels();
@@ -91,11 +91,18 @@ final class HaLevelsTest {
 
     @Test
     void serverOfTheFirstReleaseHasNoFastFailover() {
-        var cluster = new TestView();
+        var cluster = withBackup();
         cluster.servers.values().forEach(server -> server.fastFailover = true);
         assertEquals(6, HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES)).reached());
 
         cluster.server("s3").version = 1;
         assertEquals(4, HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES)).reached());
+    }
+
+    private static TestView withBackup() {
+        var cluster = new TestView();
+        cluster.server("s1").backups =
+                new ServerReport.Backups(true, false, Optional.of(TestView.START));
+        return cluster;
     }
 }

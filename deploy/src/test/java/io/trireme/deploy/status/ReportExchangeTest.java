@@ -1,6 +1,7 @@
 package io.trireme.deploy.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.deploy.status.ReportExchange.Cursor;
 import io.trireme.deploy.status.ReportExchange.Reply;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 final class ReportExchangeTest {
@@ -46,5 +48,23 @@ final class ReportExchangeTest {
         var later = Bytes.utf8(REPLY.replace("\"lag\":0", "\"lag\":0,\"later\":[1]"));
 
         assertEquals(reply(), ReportExchange.decode(later, Reply.class));
+    }
+
+    @Test
+    void healthIsAnAddedField() {
+        var server = new TestView.Server();
+        server.health =
+                Optional.of(
+                        new HealthFindings(
+                                Map.of("s1", "slow"), true, Map.of("scheduler", "denied")));
+
+        Bytes encoded = ReportExchange.encode(server.report("s2"));
+
+        String field =
+                """
+            "health":{"unhealthy":{"s1":"slow"},"loading":true,"stalled":{"scheduler":"denied"}}\
+            """;
+        assertTrue(encoded.toUtf8().contains(field), encoded::toUtf8);
+        assertEquals(server.report("s2"), ReportExchange.decode(encoded, ServerReport.class));
     }
 }

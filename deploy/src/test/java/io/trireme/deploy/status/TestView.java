@@ -49,6 +49,7 @@ final class TestView {
                 new Certificates(Optional.of(START.plus(Duration.ofDays(300))), true);
         Backups backups = new Backups(true, false, Optional.empty());
         WriteRates writes = WriteRates.NONE;
+        Optional<HealthFindings> health = Optional.empty();
 
         ServerReport report(String name) {
             var details =
@@ -60,7 +61,8 @@ final class TestView {
                             new ServerReport.Setup(true, fastFailover),
                             certificates,
                             backups,
-                            writes);
+                            writes,
+                            health);
             return new ServerReport(
                     name,
                     version,

@@ -79,6 +79,48 @@ final class UpgradeCheckTest {
         assertTrue(table.contains("trireme upgrade finish"), table);
     }
 
+    @Test
+    void anUnhealthyServerIsNamedAndOnlyItMayStop() {
+        String line = "b: no disk sync has finished for 4 s";
+        var leader =
+                with(
+                        A,
+                        new HealthFindings(
+                                Map.of("b", "no disk sync has finished for 4 s"), false, Map.of()));
+        var status = ClusterStatus.of(List.of(leader, B, C));
+
+        assertEquals(line, check("c", leader, B, C).problems().getFirst());
+        assertTrue(check("b", leader, B, C).safe());
+        assertFalse(status.isHealthy());
+        assertTrue(StatusTable.of(status, Instant.EPOCH).lines().anyMatch(line::equals));
+        assertTrue(status.toJson(Instant.EPOCH).contains("\"unhealthy\" : \"no disk sync"));
+    }
+
+    @Test
+    void noOtherServerMayStopWhileInformersLoad() {
+        var restarted = with(B, new HealthFindings(Map.of(), true, Map.of()));
+
+        assertEquals(
+                List.of("the informers of b are still loading"),
+                check("c", A, restarted, C).problems());
+        assertTrue(check("b", A, restarted, C).safe());
+    }
+
+    private static ServerStatus with(ServerStatus server, HealthFindings health) {
+        return new ServerStatus(
+                server.name(),
+                server.pid(),
+                server.apiAddress(),
+                server.ready(),
+                server.reason(),
+                server.raft(),
+                server.leases(),
+                server.state(),
+                server.versions(),
+                "",
+                health);
+    }
+
     private static UpgradeCheck check(String server, ServerStatus... servers) {
         var voters = new TreeMap<>(Map.of("a", true, "b", true, "c", true));
         return UpgradeCheck.of(server, ClusterStatus.of(List.of(servers)), voters, COMMITTED);

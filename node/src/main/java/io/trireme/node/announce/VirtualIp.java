@@ -28,15 +28,20 @@ public final class VirtualIp implements AutoCloseable {
 
     /**
      * @param ready asked five times a second; it must not block
+     * @param yields likewise; while it is true the address is given up without the tolerance
      * @throws IOException if the device is not Ethernet, or a capability is missing
      */
     public static VirtualIp open(
-            Announcer.Config config, InetAddress address, BooleanSupplier ready)
+            Announcer.Config config,
+            InetAddress address,
+            BooleanSupplier ready,
+            BooleanSupplier yields)
             throws IOException {
         EthernetDevice.open(config.namespace(), config.device()).close();
         var kernel = new ExpiringAddresses(config.namespace(), config.device());
         kernel.remove(address);
-        return new VirtualIp(Announcer.open(config, new Holder(address, kernel, ready), Set.of()));
+        return new VirtualIp(
+                Announcer.open(config, new Holder(address, kernel, ready, yields), Set.of()));
     }
 
     public boolean isHeld() {
@@ -58,17 +63,26 @@ public final class VirtualIp implements AutoCloseable {
         private final InetAddress address;
         private final ExpiringAddresses kernel;
         private final BooleanSupplier ready;
+        private final BooleanSupplier yields;
         private Deadline tolerance = Deadline.now();
         private boolean added;
 
-        Holder(InetAddress address, ExpiringAddresses kernel, BooleanSupplier ready) {
+        Holder(
+                InetAddress address,
+                ExpiringAddresses kernel,
+                BooleanSupplier ready,
+                BooleanSupplier yields) {
             this.address = address;
             this.kernel = kernel;
             this.ready = ready;
+            this.yields = yields;
         }
 
         @Override
         public Map<InetAddress, Candidacy> candidacies() {
+            if (yields.getAsBoolean()) {
+                return Map.of(address, Candidacy.NONE);
+            }
             if (ready.getAsBoolean()) {
                 tolerance = Deadline.in(UNREADY_TOLERANCE);
                 return Map.of(address, Candidacy.FULL);

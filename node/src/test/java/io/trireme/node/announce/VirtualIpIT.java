@@ -30,7 +30,8 @@ final class VirtualIpIT {
     private TestLan lan;
     private TestHost client;
 
-    private record Server(TestHost host, AtomicBoolean ready, List<VirtualIp> elections) {}
+    private record Server(
+            TestHost host, AtomicBoolean ready, AtomicBoolean yields, List<VirtualIp> elections) {}
 
     @BeforeEach
     void connect() throws Exception {
@@ -66,25 +67,46 @@ final class VirtualIpIT {
     }
 
     @Test
+    void addressLeavesAServerThatYields() throws Exception {
+        Server first = start("first");
+        Server second = start("second");
+        first.ready().set(true);
+        awaitServedBy(first);
+
+        second.ready().set(true);
+        first.yields().set(true);
+
+        awaitServedBy(second);
+        assertFalse(hasAnAddress(first));
+    }
+
+    @Test
     void deviceThatIsNotEthernetIsRejected() {
         var config = new Announcer.Config(TestLan.sockets(client), "lo", KEY, new Random());
         var address = InetAddress.ofLiteral(ADDRESSES.getFirst());
 
         var failure =
-                assertThrows(IOException.class, () -> VirtualIp.open(config, address, () -> true));
+                assertThrows(
+                        IOException.class,
+                        () -> VirtualIp.open(config, address, () -> true, () -> false));
 
         assertTrue(failure.getMessage().contains("not an Ethernet device"), failure::getMessage);
     }
 
     private Server start(String name) throws Exception {
-        var server = new Server(lan.add(name), new AtomicBoolean(), new ArrayList<>());
+        var server =
+                new Server(
+                        lan.add(name), new AtomicBoolean(), new AtomicBoolean(), new ArrayList<>());
         var config =
                 new Announcer.Config(TestLan.sockets(server.host()), "eth0", KEY, new Random());
         for (String address : ADDRESSES) {
             server.elections()
                     .add(
                             VirtualIp.open(
-                                    config, InetAddress.ofLiteral(address), server.ready()::get));
+                                    config,
+                                    InetAddress.ofLiteral(address),
+                                    server.ready()::get,
+                                    server.yields()::get));
         }
         opened.addAll(server.elections());
         return server;
