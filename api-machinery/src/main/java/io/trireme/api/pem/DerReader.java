@@ -11,6 +11,8 @@ final class DerReader {
 
     static final int BIT_STRING = 0x03;
 
+    static final int OCTET_STRING = 0x04;
+
     static final int SEQUENCE = 0x30;
 
     /** The constructed element with the tag [0] of its context. */
@@ -38,7 +40,12 @@ final class DerReader {
      * @param content where its content begins
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Element(byte[] data, int tag, int content, int end) {
+    record Element(byte[] data, int tag, int start, int content, int end) {
+
+        /** The element with its tag and length. */
+        byte[] encoded() {
+            return Arrays.copyOfRange(data, start, end);
+        }
 
         byte[] bytes() {
             return Arrays.copyOfRange(data, content, end);
@@ -55,7 +62,7 @@ final class DerReader {
      * @throws IllegalArgumentException when there is none
      */
     Element next() {
-
+        int start = at;
         int tag = unsignedByte();
         int length = unsignedByte();
         if (length > 0x80) {
@@ -75,7 +82,7 @@ final class DerReader {
         }
         int content = at;
         at += length;
-        return new Element(data, tag, content, at);
+        return new Element(data, tag, start, content, at);
     }
 
     /**
@@ -89,6 +96,10 @@ final class DerReader {
             throw new IllegalArgumentException("asn1: structure error: tags don't match");
         }
         return element;
+    }
+
+    boolean hasNext() {
+        return at < end;
     }
 
     private int unsignedByte() {

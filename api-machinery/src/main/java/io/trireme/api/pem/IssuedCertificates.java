@@ -1,8 +1,6 @@
 package io.trireme.api.pem;
 
-import java.io.ByteArrayInputStream;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.Optional;
 
 /** The chain that a signer hands out: PEM blocks of certificates and nothing else. */
@@ -27,8 +25,7 @@ public final class IssuedCertificates {
                 return Optional.of("found CERTIFICATE PEM block containing 0 certificates");
             }
             try {
-                CertificateFactory.getInstance("X.509")
-                        .generateCertificate(new ByteArrayInputStream(block.der()));
+                PeerCertificates.parse(block.der());
             } catch (CertificateException _) {
                 return Optional.of("x509: malformed certificate");
             }

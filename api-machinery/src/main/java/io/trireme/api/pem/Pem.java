@@ -1,5 +1,7 @@
 package io.trireme.api.pem;
 
+import static io.trireme.api.pem.DerWriter.tagged;
+
 import io.trireme.api.text.TextFiles;
 
 import java.io.ByteArrayInputStream;
@@ -14,7 +16,6 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -75,20 +76,8 @@ public final class Pem {
      */
     public static PrivateKey privateKey(byte[] pem) {
         for (var block = blocks(pem); block.find(); ) {
-            switch (block.group(1)) {
-                case "PRIVATE KEY" -> {
-                    return pkcs8(decode(block.group(2), NO_KEY));
-                }
-                case "RSA PRIVATE KEY" -> {
-                    return pkcs8(
-                            wrap(
-                                    HexFormat.of().parseHex(RSA_ALGORITHM),
-                                    decode(block.group(2), NO_KEY)));
-                }
-                case "EC PRIVATE KEY" -> {
-                    return pkcs8(wrapEc(decode(block.group(2), NO_KEY)));
-                }
-                default -> {} // Parameters, certificates.
+            if (block.group(1).endsWith("PRIVATE KEY") && !block.group(1).startsWith("ENCRYPTED")) {
+                return pkcs8(asPkcs8(decode(block.group(2), NO_KEY)));
             }
         }
         throw new IllegalArgumentException(
@@ -111,12 +100,14 @@ public final class Pem {
                 byte[] bits =
                         tagged(
                                 DerReader.BIT_STRING,
-                                concat(new byte[1], decode(block.group(2), NO_PUBLIC_KEY)));
+                                new byte[1],
+                                decode(block.group(2), NO_PUBLIC_KEY));
                 keys.add(
                         publicKey(
                                 tagged(
                                         DerReader.SEQUENCE,
-                                        concat(HexFormat.of().parseHex(RSA_ALGORITHM), bits))));
+                                        HexFormat.of().parseHex(RSA_ALGORITHM),
+                                        bits)));
             }
         }
         if (keys.isEmpty()) {
@@ -156,42 +147,31 @@ public final class Pem {
     /** PKCS #8 is a key of PKCS #1 or SEC 1, preceded by a version and the algorithm. */
     private static byte[] wrap(byte[] algorithm, byte[] key) {
         byte[] version = {2, 1, 0};
-        return tagged(DerReader.SEQUENCE, concat(version, concat(algorithm, tagged(0x04, key))));
+        return tagged(DerReader.SEQUENCE, version, algorithm, tagged(DerReader.OCTET_STRING, key));
     }
 
-    /** The third field of a SEC 1 key names its curve (RFC 5915). */
-    private static byte[] wrapEc(byte[] sec1) {
+    /** The second field tells the format. Go ignores the block's label, so tools get it wrong. */
+    private static byte[] asPkcs8(byte[] key) {
         try {
-            var fields = new DerReader(sec1).next(DerReader.SEQUENCE).inside();
+            var fields = new DerReader(key).next(DerReader.SEQUENCE).inside();
             fields.next();
-            fields.next();
-            byte[] curve = fields.next(DerReader.CONTEXT_0).bytes();
-            return wrap(
-                    tagged(DerReader.SEQUENCE, concat(HexFormat.of().parseHex(EC_OID), curve)),
-                    sec1);
+            return switch (fields.next().tag()) {
+                case DerReader.SEQUENCE -> key;
+                case DerReader.OCTET_STRING -> {
+                    // The third field of a SEC 1 key names its curve (RFC 5915).
+                    byte[] curve = fields.next(DerReader.CONTEXT_0).bytes();
+                    yield wrap(
+                            tagged(DerReader.SEQUENCE, HexFormat.of().parseHex(EC_OID), curve),
+                            key);
+                }
+                default -> wrap(HexFormat.of().parseHex(RSA_ALGORITHM), key);
+            };
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(NO_KEY, e);
         }
     }
 
-    private static byte[] tagged(int tag, byte[] content) {
-        int n = content.length;
-        byte[] head =
-                n < 0x80
-                        ? new byte[] {(byte) tag, (byte) n}
-                        : new byte[] {
-                            (byte) tag, (byte) 0x83, (byte) (n >> 16), (byte) (n >> 8), (byte) n
-                        };
-        return concat(head, content);
-    }
-
-    private static byte[] concat(byte[] a, byte[] b) {
-        byte[] both = Arrays.copyOf(a, a.length + b.length);
-        System.arraycopy(b, 0, both, a.length, b.length);
-        return both;
-    }
-
-    private static Matcher blocks(byte[] pem) {
+    static Matcher blocks(byte[] pem) {
         return BLOCK.matcher(TextFiles.decode(pem));
     }
 

@@ -85,6 +85,7 @@ final class PemTest {
     void privateKeyIsReadFromPkcs8(String algorithm, int size) throws Exception {
         var key = made(algorithm, size);
         assertEquals(key, Pem.privateKey(bytes(A + block("PRIVATE KEY", key.getEncoded()))));
+        assertEquals(key, Pem.privateKey(bytes(block("RSA PRIVATE KEY", key.getEncoded()))));
     }
 
     @ParameterizedTest
@@ -96,16 +97,15 @@ final class PemTest {
     }
 
     /** As {@code openssl ecparam -genkey} writes it: the curve's name, then the key. */
-    @Test
-    void ecKeyIsReadFromSec1() {
+    @ParameterizedTest
+    @CsvSource({"EC PRIVATE KEY", "ECDSA PRIVATE KEY", "PRIVATE KEY"})
+    void ecKeyIsReadFromSec1(String label) {
         String curve = "06082a8648ce3d030107";
         String secret = "11".repeat(32);
         var hex = HexFormat.of();
         String text =
                 block("EC PARAMETERS", hex.parseHex(curve))
-                        + block(
-                                "EC PRIVATE KEY",
-                                hex.parseHex("30310201010420" + secret + "a00a" + curve));
+                        + block(label, hex.parseHex("30310201010420" + secret + "a00a" + curve));
 
         var key = (ECPrivateKey) Pem.privateKey(bytes(text));
 
@@ -132,6 +132,7 @@ final class PemTest {
         byte[] whole = key.getEncoded();
         byte[] pkcs1 = Arrays.copyOfRange(whole, 26, whole.length);
         assertEquals(key, Pem.privateKey(bytes(block("RSA PRIVATE KEY", pkcs1))));
+        assertEquals(key, Pem.privateKey(bytes(block("PRIVATE KEY", pkcs1))));
     }
 
     @ParameterizedTest
