@@ -30,7 +30,7 @@
         <executions>
           <execution>
             <id>fixtures</id><phase>package</phase><goals><goal>test-jar</goal></goals>
-            <configuration><includes><include>**/TestPki*.class</include><include>**/Wire*.class</include></includes></configuration>
+            <configuration><includes><include>**/TestPki*.class</include><include>**/OpenSslPeer*.class</include><include>**/Wire*.class</include></includes></configuration>
           </execution>
         </executions>
       </plugin>
