@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.HTTPGetAction;
 import io.netty.bootstrap.Bootstrap;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -16,28 +15,26 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
-import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.concurrent.Future;
 import io.trireme.node.task.Deadline;
+import io.trireme.serving.client.ClientTls;
+import io.trireme.serving.client.ResponseDecoder;
+import io.trireme.serving.client.UrlAuthority;
 
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,14 +48,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-import javax.net.ssl.SSLException;
-
 /**
  * The HTTP request of a probe or hook, on a connection of its own. The JDK's clients do not fit:
  * they reject a {@code Host} header, and pool connections.
  */
 final class HttpGet {
     private static final int REDIRECTS_MAX = 10;
+    private static final int HEADER_BYTES_MAX = 1 << 20;
     private static final Pattern NOT_IN_URI =
             Pattern.compile("[^\\w\\-.~:/?@!$&'()*+,;=%]|%(?!\\p{XDigit}{2})");
 
@@ -95,7 +91,8 @@ final class HttpGet {
                 return response.status();
             }
             URI next = uri.resolve(escape(response.location().get().replaceFirst("#.*", "")));
-            if (!uri.getHost().equals(next.getHost())) {
+            String host = UrlAuthority.require(uri).host();
+            if (UrlAuthority.find(next).filter(other -> other.host().equals(host)).isEmpty()) {
                 return response.status();
             }
             uri = next;
@@ -106,20 +103,10 @@ final class HttpGet {
     private static URI uri(HTTPGetAction action, CheckTarget target) {
         String scheme = requireNonNullElse(action.getScheme(), "HTTP").toLowerCase(Locale.ROOT);
         String path = requireNonNullElse(action.getPath(), "/");
-        try {
-            var origin =
-                    new URI(
-                            scheme,
-                            null,
-                            target.host(action.getHost()),
-                            target.port(action.getPort()),
-                            null,
-                            null,
-                            null);
-            return new URI(origin + (path.startsWith("/") ? "" : "/") + escape(path));
-        } catch (URISyntaxException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
-        }
+        String host = target.host(action.getHost()).replaceAll("^\\[|]$", "");
+        var authority = new UrlAuthority(Optional.empty(), host, target.port(action.getPort()));
+        return URI.create(
+                scheme + "://" + authority + (path.startsWith("/") ? "" : "/") + escape(path));
     }
 
     private static String escape(String text) {
@@ -130,10 +117,8 @@ final class HttpGet {
 
     private Response exchange(URI uri, HttpHeaders headers, Deadline deadline)
             throws IOException, InterruptedException {
-        boolean tls = uri.getScheme().equals("https");
-        var address =
-                new InetSocketAddress(
-                        uri.getHost(), uri.getPort() > 0 ? uri.getPort() : tls ? 443 : 80);
+        var authority = UrlAuthority.require(uri);
+        var address = new InetSocketAddress(authority.host(), authority.port());
         if (address.isUnresolved()) {
             throw new IOException("Get \"" + uri + "\": no such host");
         }
@@ -146,9 +131,15 @@ final class HttpGet {
                 .set("Connection", "close")
                 .setAll(headers);
         var reader = new ResponseReader(request);
-        var handlers = new ArrayList<ChannelHandler>(List.of(new HttpClientCodec(), reader));
-        if (tls) {
-            handlers.addFirst(tlsHandler());
+        var handlers =
+                new ArrayList<ChannelHandler>(
+                        List.of(
+                                new HttpRequestEncoder(),
+                                new ResponseDecoder(false, HEADER_BYTES_MAX),
+                                reader));
+        if (uri.getScheme().equals("https")) {
+            // As in Kubernetes, a probe does not verify the pod's certificate.
+            handlers.addFirst(ClientTls.insecureHandler(authority.host()));
         }
         ChannelFuture connection =
                 new Bootstrap()
@@ -177,16 +168,6 @@ final class HttpGet {
         } finally {
             var _ = connection.channel().close();
         }
-    }
-
-    /** As in Kubernetes, a probe does not verify the pod's certificate. */
-    private static SslHandler tlsHandler() throws SSLException {
-        return SslContextBuilder.forClient()
-                .sslProvider(SslProvider.JDK)
-                .trustManager(InsecureTrustManagerFactory.INSTANCE)
-                .endpointIdentificationAlgorithm(null)
-                .build()
-                .newHandler(ByteBufAllocator.DEFAULT);
     }
 
     /** A network error in the words that operators know from Kubernetes' Events. */
@@ -223,7 +204,9 @@ final class HttpGet {
         @Override
         protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
             if (message.decoderResult().isFailure()) {
-                response.completeExceptionally(new IOException("malformed HTTP response"));
+                String reason = message.decoderResult().cause().getMessage();
+                response.completeExceptionally(
+                        new IOException("malformed HTTP response: " + reason));
             } else if (message instanceof HttpResponse received
                     && received.status().code() >= 200) {
                 head =

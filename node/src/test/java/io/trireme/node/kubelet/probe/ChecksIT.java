@@ -15,10 +15,14 @@ import io.trireme.node.cri.GrpcContainerRuntime;
 import io.trireme.node.kubelet.pod.Scene;
 import io.trireme.node.kubelet.probe.v1.GrpcHealth;
 import io.trireme.node.kubelet.probe.v1.HealthGrpc;
+import io.trireme.serving.client.OpenSslPeer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -128,6 +132,27 @@ class ChecksIT {
         assertEquals(
                 "FAILURE Get \"http://127.0.0.1:PORT/loop\": stopped after 10 redirects",
                 get("/loop"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "HTTP/1.1 200\r\nContent-Length: 2\r\n\r\nok",
+                "HTTP/1.1 200 OK\nContent-Length: 2\n\nok",
+                "HTTP/1.1 200 OK\r\nLink: LONG\r\nContent-Length: 2\r\n\r\nok",
+                "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nContent-Length: 2\r\n\r\nok",
+                "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n",
+                "HTTP/1.1 200 OK\r\nBuild Number: 7\r\nContent-Length: 2\r\n\r\nok",
+                "HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 204 No Content\r\n\r\n"
+            })
+    void httpsProbeAcceptsAnEmptySubjectAndWhatGoParses(String response, @TempDir Path directory)
+            throws Exception {
+        try (var openssl = new OpenSslPeer(directory)) {
+            openssl.issue("pod", OpenSslPeer.KUBEBUILDER);
+            int port = openssl.serveOnce("pod", response.replace("LONG", "a".repeat(12_000)));
+
+            assertEquals("SUCCESS", probe("'httpGet':{'scheme':'HTTPS','port':" + port + "}", 30));
+        }
     }
 
     @Test
