@@ -1,6 +1,5 @@
 package io.trireme.apiserver.aggregation;
 
-import io.trireme.api.pem.Pem;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiReply;
@@ -125,9 +124,7 @@ public final class RemoteCalls {
         if (trust.insecure()) {
             return UpstreamTls.insecure(identity);
         }
-        return trust.caBundle().isEmpty()
-                ? UpstreamTls.verifyingByWellKnown(identity)
-                : UpstreamTls.verifying(
-                        Pem.certificates(Base64.getDecoder().decode(trust.caBundle())), identity);
+        return UpstreamTls.verifyingByBundle(
+                Base64.getDecoder().decode(trust.caBundle()), identity);
     }
 }

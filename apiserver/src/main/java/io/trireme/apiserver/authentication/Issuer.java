@@ -2,10 +2,11 @@ package io.trireme.apiserver.authentication;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.api.pem.Pem;
+import io.trireme.api.pem.PeerCertificates;
 import io.trireme.apiserver.ConfigNode;
 import io.trireme.apiserver.upstream.ConfiguredCalls;
 import io.trireme.apiserver.upstream.UpstreamTls;
+import io.trireme.serving.client.UrlAuthority;
 
 import java.net.URI;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import java.util.Optional;
  * An OpenID Connect issuer and the way to reach it.
  *
  * @param url the value of its tokens' {@code iss}
- * @param certificateAuthority PEM; empty for the JDK's CAs
+ * @param certificateAuthority PEM; empty for the machine's CAs
  */
 record Issuer(String url, String discoveryUrl, String certificateAuthority) {
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
@@ -60,7 +61,7 @@ record Issuer(String url, String discoveryUrl, String certificateAuthority) {
         } catch (IllegalArgumentException e) {
             throw node.invalid(e.getMessage());
         }
-        if (url.getRawUserInfo() != null) {
+        if (UrlAuthority.require(url).userInfo().isPresent()) {
             throw node.error("Invalid value: URL must not contain a username or password");
         }
         if (url.getRawQuery() != null) {
@@ -76,7 +77,7 @@ record Issuer(String url, String discoveryUrl, String certificateAuthority) {
         String pem = node.text();
         try {
             if (!pem.isEmpty()) {
-                var _ = Pem.certificates(pem.getBytes(UTF_8));
+                var _ = PeerCertificates.requireBundle(pem.getBytes(UTF_8));
             }
             return pem;
         } catch (IllegalArgumentException e) {
@@ -86,11 +87,8 @@ record Issuer(String url, String discoveryUrl, String certificateAuthority) {
 
     ConfiguredCalls calls() {
         var tls =
-                certificateAuthority.isEmpty()
-                        ? UpstreamTls.verifyingByWellKnown(Optional.empty())
-                        : UpstreamTls.verifying(
-                                Pem.certificates(certificateAuthority.getBytes(UTF_8)),
-                                Optional.empty());
+                UpstreamTls.verifyingByBundle(
+                        certificateAuthority.getBytes(UTF_8), Optional.empty());
         return new ConfiguredCalls(tls, RESPONSE_BYTES_MAX);
     }
 }

@@ -10,6 +10,7 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.GoText;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.upstream.ConfiguredCalls;
+import io.trireme.serving.client.UrlAuthority;
 
 import java.io.IOException;
 import java.net.URI;
@@ -24,7 +25,7 @@ final class IssuerClient {
 
     private final Issuer issuer;
 
-    /** Built on first use, because loading the JDK's CAs is too slow for a server's start. */
+    /** Built on first use, because loading the machine's CAs is too slow for a server's start. */
     private ConfiguredCalls calls;
 
     IssuerClient(Issuer issuer) {
@@ -57,7 +58,8 @@ final class IssuerClient {
             URI url = ConfiguredCalls.url(address);
             for (int redirects = 0; ; redirects++) {
                 if (!url.getScheme().equals("https")) {
-                    throw new IOException("the URL at " + url.getHost() + " is not https");
+                    throw new IOException(
+                            "the URL at " + UrlAuthority.require(url).host() + " is not https");
                 }
                 var sent = redirects == 0 ? headers : HttpHeaders.EMPTY;
                 var response = calls().send("GET", url, sent, new byte[0], TIMEOUT);
@@ -70,7 +72,10 @@ final class IssuerClient {
                         || redirects == REDIRECTS_MAX) {
                     throw new IOException(
                             "status %d from %s%s"
-                                    .formatted(response.status(), url.getHost(), url.getRawPath()));
+                                    .formatted(
+                                            response.status(),
+                                            UrlAuthority.require(url).host(),
+                                            url.getRawPath()));
                 }
                 url = ConfiguredCalls.url(url.resolve(location.get()).toString());
             }

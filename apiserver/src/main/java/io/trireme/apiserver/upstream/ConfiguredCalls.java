@@ -6,6 +6,7 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.upstream.UpstreamException.Reason;
+import io.trireme.serving.client.UrlAuthority;
 
 import java.io.IOException;
 import java.net.URI;
@@ -16,14 +17,10 @@ import java.util.Optional;
 /**
  * Requests to URLs from the server's own configuration files. The operator chose them, so the list
  * of allowed destinations, which restricts URLs that API users choose, does not apply. Redirects
- * are not followed and no proxy is used. Any thread may call.
+ * are not followed. The proxy variables apply. Any thread may call.
  */
 public final class ConfiguredCalls {
-    private final Upstream upstream =
-            new Upstream(
-                    UpstreamConfig.defaults()
-                            .withAllowed(AllowedDestinations.of(List.of("0.0.0.0/0", "::/0"))),
-                    new MetricRegistry());
+    private final Upstream upstream;
     private final UpstreamTls tls;
     private final int responseBytesMax;
 
@@ -32,6 +29,17 @@ public final class ConfiguredCalls {
     public record Response(int status, HttpHeaders headers, byte[] body) {}
 
     public ConfiguredCalls(UpstreamTls tls, int responseBytesMax) {
+        // Read the environment here: like the resolver, the proxy is the machine's, not a setting.
+        this(tls, responseBytesMax, new ProxyVariables(System.getenv()));
+    }
+
+    ConfiguredCalls(UpstreamTls tls, int responseBytesMax, ProxyVariables proxies) {
+        var anywhere = AllowedDestinations.of(List.of("0.0.0.0/0", "::/0"));
+        this.upstream =
+                new Upstream(
+                        UpstreamConfig.defaults().withAllowed(anywhere),
+                        new MetricRegistry(),
+                        proxies);
         this.tls = tls;
         this.responseBytesMax = responseBytesMax;
     }
@@ -43,11 +51,11 @@ public final class ConfiguredCalls {
      */
     public static URI url(String text) {
         var url = URI.create(text);
-        if (url.getHost() == null
+        if (UrlAuthority.find(url).isEmpty()
                 || !("https".equals(url.getScheme()) || "http".equals(url.getScheme()))) {
             throw new IllegalArgumentException("\"" + text + "\" is not an http or https URL");
         }
-        return URI.create(url.toASCIIString());
+        return url;
     }
 
     /**
@@ -89,21 +97,22 @@ public final class ConfiguredCalls {
     }
 
     private Destination destination(URI url) {
-        String host = url.getHost().replace("[", "").replace("]", "");
+        var authority = UrlAuthority.require(url);
         return url.getScheme().equals("https")
-                ? Destination.https(host, url.getPort() < 0 ? 443 : url.getPort(), tls)
-                : Destination.http(host, url.getPort() < 0 ? 80 : url.getPort());
+                ? Destination.https(authority.host(), authority.port(), tls)
+                : Destination.http(authority.host(), authority.port());
     }
 
-    private static String target(URI url) {
+    private static String target(URI unescaped) {
+        var url = URI.create(unescaped.toASCIIString());
         String path = url.getRawPath().isEmpty() ? "/" : url.getRawPath();
         return url.getRawQuery() == null ? path : path + "?" + url.getRawQuery();
     }
 
     /** Leaves out the URL's user information and query, which may hold credentials. */
     private static IOException failure(String method, URI url, String reason, Exception cause) {
-        String port = url.getPort() < 0 ? "" : ":" + url.getPort();
-        String shown = url.getScheme() + "://" + url.getHost() + port + url.getRawPath();
+        String server = url.getRawAuthority().replaceFirst(".*@", "");
+        String shown = url.getScheme() + "://" + server + url.getRawPath();
         String verb = method.equals("GET") ? "Get" : "Post";
         return new IOException(verb + " \"" + shown + "\": " + reason, cause);
     }

@@ -1,7 +1,11 @@
 package io.trireme.apiserver.upstream;
 
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpVersion;
 import io.trireme.apiserver.KeepAlive;
 import io.trireme.apiserver.upstream.AllowedDestinations.DestinationRefusedException;
+import io.trireme.apiserver.upstream.ProxyVariables.HttpProxy;
 import io.trireme.apiserver.upstream.UpstreamException.Reason;
 
 import java.io.IOException;
@@ -23,6 +27,7 @@ import javax.net.ssl.SSLException;
 /** Opens sockets to allowed destinations. */
 final class Dialer {
     private final UpstreamConfig config;
+    private final ProxyVariables proxies;
 
     /**
      * A connection.
@@ -32,7 +37,8 @@ final class Dialer {
      */
     record Dialed(Socket plain, Socket socket) {}
 
-    Dialer(UpstreamConfig config) {
+    Dialer(UpstreamConfig config, ProxyVariables proxies) {
+        this.proxies = proxies;
         this.config = config;
     }
 
@@ -44,11 +50,63 @@ final class Dialer {
      * @throws InterruptedIOException the thread was interrupted
      */
     Dialed dial(Destination destination, Optional<Long> deadline) throws InterruptedIOException {
+        var proxy = proxies.find(destination);
+        if (proxy.isEmpty()) {
+            return dialDirectly(destination, deadline);
+        }
+        Dialed dialed;
+        try {
+            dialed = dialDirectly(proxy.get().destination(), deadline);
+        } catch (UpstreamException e) {
+            throw new UpstreamException(e.reason(), "proxyconnect tcp: " + e.getMessage(), e);
+        }
+        // Plain HTTP needs no tunnel: the caller addresses its request to the proxy.
+        return destination.tls().isEmpty()
+                ? dialed
+                : tunnel(dialed, proxy.get(), destination, deadline);
+    }
+
+    /** Asks a proxy for a tunnel (RFC 9110 §9.3.6), and starts TLS in it. */
+    private Dialed tunnel(
+            Dialed dialed, HttpProxy proxy, Destination destination, Optional<Long> deadline)
+            throws InterruptedIOException {
+        var request =
+                new DefaultHttpRequest(
+                        HttpVersion.HTTP_1_1, HttpMethod.CONNECT, destination.hostAndPort());
+        request.headers().set("Host", destination.hostAndPort());
+        proxy.headers().forEach(request.headers()::add);
+        boolean done = false;
+        try {
+            // The client speaks first in TLS, so this cannot read past the proxy's response.
+            var connection =
+                    new UpstreamConnection(dialed, true, config.headerBytesMax(), () -> {});
+            connection.send(request);
+            var status = connection.readHead(deadline).status();
+            if (status.code() / 100 != 2) {
+                throw new IOException(status.toString());
+            }
+            var address = (InetSocketAddress) dialed.plain().getRemoteSocketAddress();
+            var secured = secure(dialed.socket(), destination, address, deadline);
+            done = true;
+            return new Dialed(dialed.plain(), secured);
+        } catch (IOException e) {
+            requireUninterrupted();
+            throw new UpstreamException(
+                    Reason.UNREACHABLE, "proxyconnect tcp: " + e.getMessage(), e);
+        } finally {
+            if (!done) {
+                closeQuietly(dialed.plain());
+            }
+        }
+    }
+
+    private Dialed dialDirectly(Destination destination, Optional<Long> deadline)
+            throws InterruptedIOException {
         UpstreamException failure = null;
         for (InetAddress address : addresses(destination.host())) {
             try {
                 var there = new InetSocketAddress(address, destination.port());
-                return dial(destination, there, deadline);
+                return dialAddress(destination, there, deadline);
             } catch (UpstreamException e) {
                 failure = e;
             }
@@ -67,7 +125,8 @@ final class Dialer {
         }
     }
 
-    private Dialed dial(Destination destination, InetSocketAddress address, Optional<Long> deadline)
+    private Dialed dialAddress(
+            Destination destination, InetSocketAddress address, Optional<Long> deadline)
             throws InterruptedIOException {
         var socket = new Socket();
         boolean done = false;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
@@ -14,6 +15,7 @@ import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.upstream.UpstreamException.Reason;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
@@ -21,6 +23,7 @@ import java.util.concurrent.Semaphore;
 public final class Upstream {
     private final UpstreamConfig config;
     private final Dialer dialer;
+    private final ProxyVariables proxies;
     private final Semaphore places;
     private final Counter connections;
     private final Counter failures;
@@ -28,8 +31,14 @@ public final class Upstream {
     private final Counter tunnelBytes;
 
     public Upstream(UpstreamConfig config, MetricRegistry metrics) {
+        this(config, metrics, new ProxyVariables(Map.of()));
+    }
+
+    /** Only for destinations that the operator chose: a proxy can reach any address. */
+    Upstream(UpstreamConfig config, MetricRegistry metrics, ProxyVariables proxies) {
         this.config = requireNonNull(config, "config");
-        this.dialer = new Dialer(config);
+        this.dialer = new Dialer(config, proxies);
+        this.proxies = proxies;
         this.places = new Semaphore(config.connectionsMax());
         this.connections = metrics.counter("trireme_upstream_connections");
         this.failures = metrics.counter("trireme_upstream_failures_total");
@@ -90,7 +99,7 @@ public final class Upstream {
                                     client.onClientGone(connection::close);
                                 }
                             });
-            connection.send(RequestHead.of(request, forwarding));
+            connection.send(requestHead(request, forwarding));
             upload = Optional.of(Upload.start(request, connection));
             var head = connection.readHead(deadline);
             var reply =
@@ -108,6 +117,18 @@ public final class Upstream {
                 upload.ifPresent(Upload::close);
             }
         }
+    }
+
+    /** A proxy needs the whole URL of a request that it does not tunnel (RFC 9112 §3.2.2). */
+    private HttpRequest requestHead(ApiRequest request, Forwarding forwarding) {
+        var head = RequestHead.of(request, forwarding);
+        var destination = forwarding.destination();
+        var proxy = proxies.find(destination);
+        if (proxy.isPresent() && destination.tls().isEmpty()) {
+            head.setUri("http://" + destination.authority() + head.uri());
+            proxy.get().headers().forEach(head.headers()::add);
+        }
+        return head;
     }
 
     private static void requireAsked(ApiRequest request) {

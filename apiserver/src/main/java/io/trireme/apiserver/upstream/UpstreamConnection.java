@@ -7,18 +7,16 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpResponseDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.trireme.apiserver.upstream.UpstreamException.Reason;
+import io.trireme.serving.client.ResponseDecoder;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -62,32 +60,9 @@ final class UpstreamConnection implements AutoCloseable {
         this.socket = dialed.socket();
         this.in = socket.getInputStream();
         this.out = socket.getOutputStream();
-        this.replies = new EmbeddedChannel(new Replies(head, headerBytesMax));
+        this.replies = new EmbeddedChannel(new ResponseDecoder(head, headerBytesMax));
         replies.config().setAllocator(COLLECTED);
         this.onClose = onClose;
-    }
-
-    /** Knows which replies have no body. */
-    private static final class Replies extends HttpResponseDecoder {
-        private final boolean head;
-
-        Replies(boolean head, int headerBytesMax) {
-            super(
-                    new HttpDecoderConfig()
-                            .setMaxInitialLineLength(headerBytesMax)
-                            .setMaxHeaderSize(headerBytesMax)
-                            .setMaxChunkSize(READ_BYTES));
-            this.head = head;
-        }
-
-        @Override
-        protected boolean isContentAlwaysEmpty(HttpMessage message) {
-            // What comes after a 101 is not HTTP, whatever its headers say.
-            boolean switching =
-                    message instanceof HttpResponse response
-                            && response.status().equals(HttpResponseStatus.SWITCHING_PROTOCOLS);
-            return head || switching || super.isContentAlwaysEmpty(message);
-        }
     }
 
     void send(HttpRequest head) throws IOException {

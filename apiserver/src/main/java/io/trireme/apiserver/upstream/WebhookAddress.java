@@ -1,6 +1,7 @@
 package io.trireme.apiserver.upstream;
 
 import io.trireme.api.kinds.Fields;
+import io.trireme.serving.client.UrlAuthority;
 
 import tools.jackson.databind.JsonNode;
 
@@ -41,15 +42,11 @@ public record WebhookAddress(
                     caBundle);
         }
         var url = URI.create(Fields.text(clientConfig, "url"));
-        if (url.getHost() == null) {
-            throw new IllegalArgumentException("no host in " + url);
-        }
-        String host = url.getHost();
-        boolean literal = host.startsWith("[");
+        var authority = UrlAuthority.require(url);
         return new WebhookAddress(
                 Optional.empty(),
-                literal ? host.substring(1, host.length() - 1) : host,
-                url.getPort() < 0 ? HTTPS_PORT : url.getPort(),
+                authority.host(),
+                authority.port(),
                 url.getRawPath().isEmpty() ? "/" : url.getRawPath(),
                 caBundle);
     }

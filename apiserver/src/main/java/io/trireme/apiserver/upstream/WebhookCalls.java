@@ -3,7 +3,6 @@ package io.trireme.apiserver.upstream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
-import io.trireme.api.pem.Pem;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
@@ -122,11 +121,8 @@ public final class WebhookCalls {
         var trust = trusts.get(caBundle);
         if (trust == null) {
             trust =
-                    caBundle.isEmpty()
-                            ? UpstreamTls.verifyingByWellKnown(Optional.empty())
-                            : UpstreamTls.verifying(
-                                    Pem.certificates(Base64.getDecoder().decode(caBundle)),
-                                    Optional.empty());
+                    UpstreamTls.verifyingByBundle(
+                            Base64.getDecoder().decode(caBundle), Optional.empty());
             trusts.put(caBundle, trust);
         }
         return trust;

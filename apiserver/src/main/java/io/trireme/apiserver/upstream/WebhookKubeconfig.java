@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.kinds.Fields;
+import io.trireme.api.pem.PeerCertificates;
 import io.trireme.api.pem.Pem;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.text.TextFiles;
@@ -120,7 +121,10 @@ final class WebhookKubeconfig {
             throws IOException {
         var ca = inlineOrFile(cluster, "certificate-authority");
         if (!Fields.flag(cluster, "insecure-skip-tls-verify")) {
-            return ca.map(pem -> UpstreamTls.verifying(Pem.certificates(pem), identity))
+            return ca.map(
+                            pem ->
+                                    UpstreamTls.verifying(
+                                            PeerCertificates.requireBundle(pem), identity))
                     .orElseGet(() -> UpstreamTls.verifyingByWellKnown(identity));
         }
         if (ca.isPresent()) {

@@ -40,7 +40,7 @@ public final class FakeUpstream implements AutoCloseable {
         private final InputStream in;
         private final OutputStream out;
 
-        private Peer(Socket socket) throws IOException {
+        Peer(Socket socket) throws IOException {
             this.socket = socket;
             this.in = socket.getInputStream();
             this.out = socket.getOutputStream();

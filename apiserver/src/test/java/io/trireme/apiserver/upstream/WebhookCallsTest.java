@@ -11,10 +11,12 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.api.codec.Json;
 import io.trireme.apiserver.server.FakeObjects;
+import io.trireme.serving.client.OpenSslPeer;
 import io.trireme.serving.http.TestPki;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -23,7 +25,11 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
 import java.util.Random;
 
 /** What comes over the wire, good and bad, from a server that answers with whatever it is told. */
@@ -103,6 +109,27 @@ final class WebhookCallsTest {
 
     private String refusal() {
         return assertThrows(WebhookException.class, this::post).getMessage();
+    }
+
+    @Test
+    void webhookWithAnEmptySubjectIsCalled(@TempDir Path directory) throws Exception {
+        try (var openssl = new OpenSslPeer(directory)) {
+            byte[] pem = Files.readAllBytes(openssl.issue("hook", OpenSslPeer.KUBEBUILDER));
+            int port = openssl.serveOnce("hook", "HTTP/1.1 200 OK\nContent-Length: 2\n\nok");
+            String caBundle = Base64.getEncoder().encodeToString(pem);
+            var address = new WebhookAddress(Optional.empty(), "127.0.0.1", port, "/", caBundle);
+
+            assertEquals("ok", new String(calls.post(address, new byte[0], LIMIT), UTF_8));
+        }
+    }
+
+    @Test
+    void hostMayHaveAnUnderscore() {
+        var config = Json.parse("{\"url\":\"https://my_hook.test:8443/a\"}".getBytes(UTF_8));
+
+        assertEquals(
+                new WebhookAddress(Optional.empty(), "my_hook.test", 8443, "/a", ""),
+                WebhookAddress.of(config));
     }
 
     @Test

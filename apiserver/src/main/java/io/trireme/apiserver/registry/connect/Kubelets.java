@@ -7,6 +7,7 @@ import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.registry.object.ObjectMeta;
 import io.trireme.apiserver.upstream.Destination;
 import io.trireme.apiserver.upstream.UpstreamException;
+import io.trireme.serving.client.ServerVerifier;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -62,7 +63,7 @@ final class Kubelets {
         if (failure.reason() != UpstreamException.Reason.TLS) {
             return message;
         }
-        if (message.contains("PKIX path")) {
+        if (message.contains(ServerVerifier.UNKNOWN_AUTHORITY)) {
             return "tls: failed to verify certificate: x509: certificate signed by unknown authority; set serverTLSBootstrap: true in the kubelet's configuration, then approve its request (kubectl get csr; kubectl certificate approve NAME)";
         }
         return message
