@@ -62,7 +62,8 @@ final class KindTypes {
         if (schema.properties().isEmpty() || schema.preservesUnknownFields()) {
             return SimpleType.DYN;
         }
-        String name = schema.definitionName().orElse(path);
+        // The checker would read the expression object.spec as a type if one had that name.
+        String name = schema.definitionName().orElse("@" + path);
         // Before its fields are looked at: a definition may contain itself.
         if (names.add(name)) {
             structs.add(struct(schema, name, path));

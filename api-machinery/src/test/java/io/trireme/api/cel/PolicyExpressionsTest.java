@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.GroupVersionKind;
 import io.trireme.api.cel.PolicyExpressions.Result;
+import io.trireme.api.custom.StructuralSchema;
 import io.trireme.api.schema.SchemaCatalog;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import tools.jackson.databind.json.JsonMapper;
 
 import java.util.Optional;
 
@@ -143,5 +146,26 @@ final class PolicyExpressionsTest {
         String place = "object.spec.versions[0].schema.openAPIV3Schema.not.not.";
         assertEquals(none(), typed.typeProblem(place + "title == 'x'"));
         assertTrue(typed.typeProblem(place + "titel == 'x'").isPresent());
+    }
+
+    @Test
+    void typesOfACustomResourceAreKnownForWarnings() {
+        var declared = JsonMapper.shared().createObjectNode().put("type", "object");
+        declared.withObject("/properties/spec")
+                .put("type", "object")
+                .withObject("/properties/size")
+                .put("type", "integer");
+        var schema = StructuralSchema.ofObject(declared);
+        var typed = PolicyExpressions.typed(schema, Optional.of(schema));
+
+        assertEquals(none(), typed.typeProblem("object.spec.size > params.spec.size"));
+        assertTrue(
+                typed.typeProblem("object.spec.size > '1'")
+                        .orElseThrow()
+                        .contains("'_>_' applied to '(int, string)'"));
+        assertTrue(
+                typed.typeProblem("object.spec.other > 1")
+                        .orElseThrow()
+                        .contains("undefined field 'other'"));
     }
 }
