@@ -41,20 +41,11 @@ final class Correlation {
         return schema.elements()
                 .flatMap(
                         inside ->
-                                elementBefore(index)
+                                elementByKey(value.path(index))
                                         .map(
                                                 old ->
                                                         new Correlation(
                                                                 value.path(index), old, inside)));
-    }
-
-    private Optional<JsonNode> elementBefore(int index) {
-        return switch (schema.listType()) {
-            case "map" -> elementByKey(value.path(index));
-            case "set", "atomic" -> Optional.empty();
-            // Without a type upstream goes by the place, for ratcheting only.
-            case String _ -> Optional.ofNullable(before.get(index));
-        };
     }
 
     /** The element of the list before that has the same keys. */

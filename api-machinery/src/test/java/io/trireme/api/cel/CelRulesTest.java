@@ -157,6 +157,18 @@ class CelRulesTest {
     }
 
     @Test
+    void listWithoutATypeIsRatchetedAsAWhole() {
+        var rules =
+                rules(
+                        """
+                        {"type":"array","items":{"type":"integer",
+                         "x-kubernetes-validations":[{"rule":"self > 0"}]}}
+                        """);
+        assertEquals(List.of(), errors(rules, "[0]", "[0]"));
+        assertEquals(1, errors(rules, "[0,1]", "[0]").size());
+    }
+
+    @Test
     void anExpressionThatCostsTooMuchEndsTheRun() {
         var rules =
                 rules(
