@@ -8,6 +8,8 @@ import org.yaml.snakeyaml.scanner.ScannerImpl;
 import org.yaml.snakeyaml.tokens.ScalarToken;
 import org.yaml.snakeyaml.tokens.Token;
 
+import java.util.function.ObjIntConsumer;
+
 /**
  * A workaround for SnakeYAML, which rejects a tab between two tokens, as in {@code name:<TAB>a}.
  * YAML and Kubernetes allow it.
@@ -15,7 +17,7 @@ import org.yaml.snakeyaml.tokens.Token;
 public final class YamlTabs {
     private YamlTabs() {}
 
-    /** Replaces the tabs between tokens with spaces. Tabs in values and in indentation stay. */
+    /** Replaces the tabs between tokens with spaces. Tabs in values and block indentation stay. */
     public static String toSpaces(String text) {
         if (text.indexOf('\t') < 0) {
             return text;
@@ -32,24 +34,46 @@ public final class YamlTabs {
                 default -> indentation = false;
             }
         }
-        restoreValues(original, spaced);
+        spaceFlowIndentation(spaced);
+        scan(
+                new String(spaced, 0, spaced.length),
+                (token, _) -> {
+                    if (token instanceof ScalarToken scalar) {
+                        restore(scalar, original, spaced);
+                    }
+                });
         return new String(spaced, 0, spaced.length);
     }
 
-    private static void restoreValues(int[] original, int[] spaced) {
+    /** Indentation has no meaning inside braces and brackets, so any blanks may form it. */
+    private static void spaceFlowIndentation(int[] text) {
+        int[] previousEnd = {0};
+        scan(
+                new String(text, 0, text.length).replace('\t', ' '),
+                (token, depth) -> {
+                    for (int i = previousEnd[0];
+                            depth > 0 && i < token.getStartMark().getIndex();
+                            i++) {
+                        text[i] = text[i] == '\t' ? ' ' : text[i];
+                    }
+                    previousEnd[0] = token.getEndMark().getIndex();
+                });
+    }
+
+    /** Passes each token with the number of braces and brackets that are open before it. */
+    private static void scan(String text, ObjIntConsumer<Token> visitor) {
         var options = new LoaderOptions();
         options.setCodePointLimit(Integer.MAX_VALUE);
-        var scanner =
-                new ScannerImpl(new StreamReader(new String(spaced, 0, spaced.length)), options);
+        var scanner = new ScannerImpl(new StreamReader(text), options);
         try {
             // The parser rejects a deeper document, and scanning one is slow.
             for (int depth = 0;
                     depth <= Json.DEPTH_MAX + 1 && !scanner.checkToken(Token.ID.StreamEnd); ) {
                 Token token = scanner.getToken();
+                visitor.accept(token, depth);
                 switch (token.getTokenId()) {
                     case FlowMappingStart, FlowSequenceStart -> depth++;
                     case FlowMappingEnd, FlowSequenceEnd -> depth = Math.max(0, depth - 1);
-                    case Scalar -> restore((ScalarToken) token, original, spaced);
                     default -> {}
                 }
             }

@@ -55,4 +55,12 @@ final class SavedBodiesTest {
         assertEquals(
                 "yaml: line 2: found character that cannot start any token", rejected.getMessage());
     }
+
+    @Test
+    void anyBlanksIndentInsideBracesAndBrackets() {
+        assertEquals(
+                "{\"a\":[1,\"x\\ty\"]}",
+                yaml("{\n\t \"a\": [\n \t \t1,\n\t \"x\ty\"\n\t ]\n\t }\n"));
+        assertEquals("{\"a\":\"{\\n\\t b}\\n\"}", yaml("a: |\n  {\n  \t b}\n"));
+    }
 }
