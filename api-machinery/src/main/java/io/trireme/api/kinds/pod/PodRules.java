@@ -55,6 +55,9 @@ public final class PodRules {
         var spec = Fields.child(pod, "spec");
         PodSpecDefaults.applyToPod(spec);
         Fields.putIfAbsent(spec, "enableServiceLinks", true);
+        if (Fields.number(spec, "terminationGracePeriodSeconds") < 0) {
+            spec.put("terminationGracePeriodSeconds", 1);
+        }
         for (var list : List.of("initContainers", "containers")) {
             Fields.objects(spec, list).forEach(one -> requestsFromLimits(one.path("resources")));
         }
@@ -101,10 +104,6 @@ public final class PodRules {
     }
 
     private static void prepareForCreate(ObjectNode pod) {
-        var spec = Fields.child(pod, "spec");
-        if (Fields.number(spec, "terminationGracePeriodSeconds") < 0) {
-            spec.put("terminationGracePeriodSeconds", 1);
-        }
         LabelKeys.merge(pod);
         AppArmorAnnotations.toFields(pod);
         var status = pod.putObject("status");

@@ -2,11 +2,14 @@ package io.trireme.api.kinds.catalog;
 
 import static io.trireme.api.kinds.catalog.GoldenRules.object;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.trireme.api.GroupVersionKind;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.KindRules;
 import io.trireme.api.status.FieldError;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -71,5 +74,17 @@ class PodRulesTest {
             strings = {"pods.txt", "pod-containers.txt", "pod-volumes.txt", "pod-confinement.txt"})
     void outcomesAreAsWritten(String file) throws IOException {
         GoldenRules.check(file, PodRulesTest::wrong);
+    }
+
+    @Test
+    void negativeGracePeriodBecomesOneOnUpdate() {
+        var stored = pod("{'terminationGracePeriodSeconds': -1}");
+        var changed = stored.deepCopy();
+        changed.withObject("spec").put("terminationGracePeriodSeconds", -1);
+
+        POD.applyDefaults(changed);
+
+        assertEquals(1, Fields.number(changed, "spec", "terminationGracePeriodSeconds"));
+        assertEquals(List.of(), POD.validateUpdate(changed, stored));
     }
 }
