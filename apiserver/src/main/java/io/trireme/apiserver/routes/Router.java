@@ -50,6 +50,7 @@ public final class Router implements ApiHandler {
     private final HealthChecks livez;
     private final HealthChecks readyz;
     private final HealthChecks healthz;
+    private final HealthMetrics healthMetrics = new HealthMetrics();
     private final StatusPage status;
     private final Supplier<String> metrics;
     private final SortedMap<String, ApiHandler> extensions;
@@ -89,9 +90,9 @@ public final class Router implements ApiHandler {
         this.discovery = new DiscoveryRoutes(catalog, aggregation::versions);
         this.openApi = new OpenApiRoutes(parts.openApi(), catalog, aggregation, parts.clock());
         this.openId = parts.tokens().flatMap(OpenIdRoutes::of);
-        this.livez = new HealthChecks("livez", parts.live());
-        this.readyz = new HealthChecks("readyz", parts.ready());
-        this.healthz = new HealthChecks("healthz", healthz(parts));
+        this.livez = healthMetrics.observed("livez", parts.live());
+        this.readyz = healthMetrics.observed("readyz", parts.ready());
+        this.healthz = healthMetrics.observed("healthz", healthz(parts));
         this.status = new StatusPage(parts.clock());
         this.metrics = parts.metrics();
         this.extensions = parts.extensions();
@@ -156,9 +157,12 @@ public final class Router implements ApiHandler {
                             ? read(request, () -> status.reply(PAGES))
                             : TextReply.pageNotFound();
             case "metrics" ->
-                    path.equals("/metrics")
-                            ? read(request, this::metrics)
-                            : TextReply.pageNotFound();
+                    switch (path) {
+                        case "/metrics" -> read(request, () -> metrics(metrics.get()));
+                        case "/metrics/slis" ->
+                                read(request, () -> metrics(PrometheusText.of(healthMetrics)));
+                        case String _ -> TextReply.pageNotFound();
+                    };
             case String _ when extensions.containsKey(first) ->
                     extensions.get(first).handle(request, info, user);
             case String _ -> TextReply.pageNotFound();
@@ -191,17 +195,17 @@ public final class Router implements ApiHandler {
                 IndentedJson.of(Json.write(tree)));
     }
 
-    private ApiReply metrics() {
+    private static ApiReply metrics(String text) {
         return new ApiReply.Full(
                 200,
                 HttpHeaders.of("Content-Type", PrometheusText.CONTENT_TYPE),
-                metrics.get().getBytes(StandardCharsets.UTF_8));
+                text.getBytes(StandardCharsets.UTF_8));
     }
 
     private ApiReply paths() {
         var paths =
                 new TreeSet<>(List.of("/api", "/apis", "/metrics", "/openapi/v2", "/openapi/v3"));
-        paths.addAll(List.of("/statusz", "/version"));
+        paths.addAll(List.of("/metrics/slis", "/statusz", "/version"));
         openId.ifPresent(_ -> paths.addAll(OpenIdRoutes.PATHS));
         for (var definition : catalog.definitions()) {
             var kind = definition.kind();

@@ -196,6 +196,9 @@ final class ApiServerIT {
         assertEquals(500, reply.statusCode());
         assertTrue(reply.body().contains("[-]store failed: no leader for 3 s\n"), reply.body());
         assertEquals(200, fixture.send(client, fixture.request("/livez")).statusCode());
+        String slis = get("/metrics/slis", "admin-token").body();
+        assertTrue(slis.contains("kubernetes_healthcheck{name=\"store\",type=\"readyz\"} 0"), slis);
+        assertTrue(slis.contains("_total{name=\"store\",status=\"error\",type=\"readyz\"} "), slis);
         assertEquals(500, get("/readyz/store", "admin-token").statusCode());
         assertEquals(200, get("/readyz/ping", "admin-token").statusCode());
         assertEquals(404, get("/readyz/other", "admin-token").statusCode());
