@@ -1,7 +1,9 @@
 package io.trireme.apiserver.chain;
 
 import io.trireme.api.GroupResource;
+import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.api.text.GoDuration;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
@@ -191,6 +193,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
         try (var _ = endless(info) ? deadlines.none() : deadlines.guard()) {
             var caller = identity.of(request);
             audit.authenticated(caller);
+            requireValidTimeout(request, info);
             return audit.annotations()
                     .collect(() -> authorizeAndHandle(request, info, caller, held, audit));
         } catch (RuntimeException | InterruptedException e) {
@@ -199,6 +202,20 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
                 audit.panicked();
             }
             return reply;
+        }
+    }
+
+    /** A long-running request has no deadline, and a proxy passes the parameter on. */
+    private static void requireValidTimeout(ApiRequest request, RequestInfo info) {
+        String timeout = request.query().text("timeout");
+        if (timeout.isEmpty() || info.longRunning()) {
+            return;
+        }
+        var problem = GoDuration.findProblem(timeout);
+        if (problem.isPresent()) {
+            throw new ApiStatusException(
+                    ApiStatus.badRequest(
+                            "invalid timeout specified in the request URL - " + problem.get()));
         }
     }
 

@@ -259,4 +259,13 @@ final class ApiServerIT {
             assertEquals(403, fixture.send(own, fixture.request("/metrics")).statusCode());
         }
     }
+
+    @Test
+    void malformedTimeoutIsBadRequest() throws Exception {
+        var reply = get("/version?timeout=soon", "admin-token");
+
+        assertEquals(400, reply.statusCode());
+        assertTrue(reply.body().contains("invalid timeout specified in the request URL"));
+        assertEquals(200, get("/version?timeout=1m0.5s", "admin-token").statusCode());
+    }
 }

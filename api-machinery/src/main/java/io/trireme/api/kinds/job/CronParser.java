@@ -1,5 +1,6 @@
 package io.trireme.api.kinds.job;
 
+import io.trireme.api.text.GoDuration;
 import io.trireme.api.text.GoText;
 
 import java.time.Duration;

@@ -1,6 +1,4 @@
-package io.trireme.api.kinds.job;
-
-import io.trireme.api.text.GoText;
+package io.trireme.api.text;
 
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -9,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Durations as Go writes them: {@code 1h30m}, {@code 1.5s}. */
-final class GoDuration {
+public final class GoDuration {
     /** Units with their nanoseconds. */
     private static final Map<String, Long> UNITS =
             Map.of(
@@ -29,7 +27,7 @@ final class GoDuration {
     private GoDuration() {}
 
     /** What is wrong with a duration, in Go's words; empty if nothing. Its size has no limit. */
-    static Optional<String> findProblem(String text) {
+    public static Optional<String> findProblem(String text) {
         String rest = text.startsWith("-") || text.startsWith("+") ? text.substring(1) : text;
         if (rest.equals("0")) {
             return Optional.empty();
@@ -38,9 +36,9 @@ final class GoDuration {
         if (rest.isEmpty()) {
             return Optional.of("time: invalid duration " + quoted);
         }
-        while (!rest.isEmpty()) {
-            var part = PART.matcher(rest);
-            if (!part.lookingAt()
+        var part = PART.matcher(rest);
+        for (int start = 0; start < rest.length(); start = part.end()) {
+            if (!part.region(start, rest.length()).lookingAt()
                     || part.group("number").isEmpty()
                     || part.group("number").equals(".")) {
                 return Optional.of("time: invalid duration " + quoted);
@@ -53,13 +51,12 @@ final class GoDuration {
                 return Optional.of(
                         "time: unknown unit " + GoText.quoted(unit) + " in duration " + quoted);
             }
-            rest = rest.substring(part.end());
         }
         return Optional.empty();
     }
 
     /** A duration without a problem; one of more than some 292 years is cut to that. */
-    static Duration parse(String text) {
+    public static Duration parse(String text) {
         var part = PART.matcher(text);
         var nanos = BigDecimal.ZERO;
         int position = text.startsWith("-") || text.startsWith("+") ? 1 : 0;
