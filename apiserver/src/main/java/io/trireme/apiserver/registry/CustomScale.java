@@ -18,6 +18,8 @@ import java.util.Optional;
 
 /** The Scale of a custom resource, whose definition says which fields are behind it; pure. */
 final class CustomScale {
+    private static final int NO_REPLICAS = Integer.MIN_VALUE;
+
     private final ResourceDefinition definition;
     private final ScalePaths paths;
 
@@ -58,9 +60,18 @@ final class CustomScale {
         return at(object, paths.specReplicas()).isNumber();
     }
 
+    /** The Scale that a patch begins with. Decoding drops a zero, so absence needs a marker. */
+    ObjectNode beforePatch(ObjectNode object) {
+        var scale = before(object);
+        if (!hasReplicas(object)) {
+            Fields.child(scale, "spec").put("replicas", NO_REPLICAS);
+        }
+        return scale;
+    }
+
     /** Refuses a patch that leaves open how many replicas there are to be. */
-    void requireReplicas(ObjectNode object, ObjectNode patched) {
-        if (!hasReplicas(object) && !Fields.has(patched, "spec", "replicas")) {
+    void requireReplicas(ObjectNode patched) {
+        if (Fields.number(patched, "spec", "replicas") == NO_REPLICAS) {
             throw Failures.badRequest(
                     "the spec replicas field \""
                             + text(paths.specReplicas())

@@ -199,16 +199,17 @@ final class SubresourceVerbs {
     private ObjectNode patchedScale(
             Patching.Type type, ApiRequest request, WriteContext context, ObjectNode live) {
         var resource = context.resource();
+        var custom = CustomScale.find(resource.definition());
         var patched =
                 patching.patched(
                         type,
                         request.body(),
-                        before(resource, live),
+                        custom.map(one -> one.beforePatch(live))
+                                .orElseGet(() -> Subresources.scale(live)),
                         schemas.require("io.k8s.api.autoscaling.v1.Scale"),
                         Subresources.SCALE,
                         context);
-        CustomScale.find(resource.definition())
-                .ifPresent(custom -> custom.requireReplicas(live, patched));
+        custom.ifPresent(one -> one.requireReplicas(patched));
         return patched;
     }
 
