@@ -8,6 +8,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Comparison and the stored form of trees. */
 public final class Trees {
@@ -74,11 +75,18 @@ public final class Trees {
     private static ObjectNode withoutTimes(ObjectNode object) {
         var copy = ordered(object);
         copy.set("metadata", copy.get("metadata").deepCopy());
+        // Entries are ordered by time, so their order must not count either.
+        var entries = JsonNodeFactory.instance.objectNode();
         for (var entry : copy.path("metadata").path("managedFields")) {
             if (entry instanceof ObjectNode one) {
                 one.remove("time");
+                var id =
+                        Stream.of("manager", "operation", "apiVersion", "subresource")
+                                .map(field -> one.path(field).asString(""));
+                entries.withArrayProperty(id.toList().toString()).add(one);
             }
         }
+        ObjectMeta.of(copy).set("managedFields", entries);
         return copy;
     }
 
