@@ -41,7 +41,7 @@ public final class DeviceRules {
         return new KindRulesBuilder()
                 .shownFields(RESOURCE + "ResourceClaim")
                 .defaults(object -> claimDefaults(Fields.at(object, "spec", "devices")))
-                .status(StatusMetadata.ALL_OPEN)
+                .status(StatusMetadata.ALL_KEPT)
                 .onCreate(object -> storedRequests(Fields.at(object, "spec", "devices")))
                 .onUpdate((object, _) -> storedRequests(Fields.at(object, "spec", "devices")))
                 .checkCreate(

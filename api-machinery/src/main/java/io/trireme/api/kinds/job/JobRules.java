@@ -53,6 +53,8 @@ public final class JobRules {
                 .status(StatusMetadata.ALL_OPEN)
                 .generation("spec")
                 .onCreate(JobRules::generateSelector)
+                // A Job without labels gets those of the template that was put back.
+                .onStatusUpdate((job, _) -> jobDefaults(job))
                 .checkCreate(JobCheck::create)
                 .checkUpdate(JobCheck::update)
                 .checkStatusUpdate(JobStatusCheck::check)
