@@ -29,8 +29,13 @@ final class AppliedPruning {
         this.versions = versions;
     }
 
-    /** The object without; if the version of last time is gone, it stays as it is. */
-    ObjectNode without(ManagerEntry last, Owners owners) {
+    /**
+     * The pruned object. If the version of the last apply is gone, nothing is pruned.
+     *
+     * @param applied all paths of this apply. Unlike the owners it has {@code metadata.name}, which
+     *     keeps {@code metadata} when its last owned field is dropped
+     */
+    ObjectNode without(ManagerEntry last, FieldSet applied, Owners owners) {
         var then = ofMerged(last.apiVersion());
         if (then.isEmpty()) {
             return merged;
@@ -40,7 +45,7 @@ final class AppliedPruning {
                 new Versioned(
                         TreePrune.without(then.get().object(), lastNamed, then.get().schema()),
                         then.get().schema());
-        for (var owned : byVersion(last, owners).entrySet()) {
+        for (var owned : byVersion(last, applied, owners).entrySet()) {
             pruned = addBack(pruned, owned.getKey(), owned.getValue());
         }
         // What nobody owns and this manager never applied stays.
@@ -71,9 +76,10 @@ final class AppliedPruning {
     }
 
     /** What managers own by version; that of last time comes first. */
-    private Map<String, FieldSet> byVersion(ManagerEntry last, Owners owners) {
+    private Map<String, FieldSet> byVersion(ManagerEntry last, FieldSet applied, Owners owners) {
         var owned = new LinkedHashMap<String, FieldSet>();
         owned.put(key(last.apiVersion()), new FieldSet());
+        owned.put(apiVersion, applied);
         for (var entry : owners.all()) {
             owned.merge(key(entry.apiVersion()), entry.fields(), FieldSet::union);
         }

@@ -7,7 +7,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** What became of an apply. */
 public sealed interface ApplyOutcome {
     /**
-     * @param object before defaults, with its managedFields
+     * @param object before decoding and defaults, with its managedFields
      * @param changed whether it differs from the live object in more than times of managedFields
      */
     record Applied(ObjectNode object, boolean changed) implements ApplyOutcome {}

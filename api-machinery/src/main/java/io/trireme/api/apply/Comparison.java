@@ -27,9 +27,15 @@ record Comparison(FieldSet added, FieldSet modified, FieldSet removed) {
         var walk =
                 new Walk(
                         new Comparison(new FieldSet(), new FieldSet(), new FieldSet()),
-                        new ArrayDeque<>());
+                        new ArrayDeque<>(),
+                        before.isEmpty());
         walk.compare(before, after, Optional.of(schema));
         return walk.result();
+    }
+
+    Comparison without(List<String> paths) {
+        return new Comparison(
+                added.without(paths), modified.without(paths), removed.without(paths));
     }
 
     boolean isSame() {
@@ -40,7 +46,7 @@ record Comparison(FieldSet added, FieldSet modified, FieldSet removed) {
         return added.union(modified);
     }
 
-    private record Walk(Comparison result, Deque<PathElement> path) {
+    private record Walk(Comparison result, Deque<PathElement> path, boolean isCreate) {
         /** Either side may be missing (null), not both. */
         void compare(JsonNode before, JsonNode after, Optional<Schema> schema) {
             // Most updates leave spec or status alone. Only near the root, to keep the walk linear.
@@ -50,6 +56,7 @@ record Comparison(FieldSet added, FieldSet modified, FieldSet removed) {
             var shape = Shape.of(schema, before, after);
             if (shape == Shape.WHOLE || (isEmpty(before) && isEmpty(after))) {
                 leaf(before, after);
+                compareChangedType(before, after, schema);
                 return;
             }
             if (shape == Shape.FIELDS) {
@@ -62,16 +69,32 @@ record Comparison(FieldSet added, FieldSet modified, FieldSet removed) {
             }
         }
 
+        /** An object that replaces another type of value brings its fields, and vice versa. */
+        private void compareChangedType(JsonNode before, JsonNode after, Optional<Schema> schema) {
+            if (before == null || after == null || before.isObject() == after.isObject()) {
+                return;
+            }
+            JsonNode left = before.isObject() ? before : null;
+            JsonNode right = after.isObject() ? after : null;
+            if (Shape.of(schema, left, right) == Shape.FIELDS) {
+                compareFields(left, right, schema);
+            }
+        }
+
         private void compareFields(JsonNode before, JsonNode after, Optional<Schema> schema) {
             var left = fields(before, schema);
             var right = fields(after, schema);
+            boolean isStruct = schema.flatMap(Schema::definitionName).isPresent();
             for (String name : all(left.keySet(), right.keySet())) {
-                // A null stands for a pointer that is not set, which is no field of its own.
+                // Go writes an unset time as null, which a stored object may leave out. A create
+                // starts from an empty struct, which already has the nulls of the new object.
                 boolean unset =
-                        before != null
+                        isStruct
+                                && before != null
                                 && after != null
                                 && isUnset(left.get(name))
-                                && isUnset(right.get(name));
+                                && isUnset(right.get(name))
+                                && (isCreate || isTime(Shape.field(schema, name)));
                 if (unset) {
                     continue;
                 }
@@ -128,6 +151,10 @@ record Comparison(FieldSet added, FieldSet modified, FieldSet removed) {
             } else if (!same(before, after)) {
                 result.modified.insert(here);
             }
+        }
+
+        private static boolean isTime(Optional<Schema> schema) {
+            return schema.flatMap(Schema::format).filter("date-time"::equals).isPresent();
         }
 
         private static boolean isUnset(JsonNode value) {

@@ -130,6 +130,28 @@ final class FieldSet {
         return result;
     }
 
+    /** Without the fields of these dotted paths, and all that lies below them. */
+    FieldSet without(List<String> paths) {
+        var result = this;
+        for (String path : paths) {
+            result = result.without(path);
+        }
+        return result;
+    }
+
+    private FieldSet without(String path) {
+        int dot = path.indexOf('.');
+        var first = new PathElement.Field(dot < 0 ? path : path.substring(0, dot));
+        var result = copy();
+        var child = result.children.remove(first);
+        if (dot < 0) {
+            result.members.remove(first);
+        } else if (child != null) {
+            result.putChild(first, child.without(path.substring(dot + 1)));
+        }
+        return result;
+    }
+
     /** With every declared field that paths lead through as a member of its own. */
     FieldSet withNamedFields(Optional<Schema> schema) {
         var result = new FieldSet();

@@ -6,6 +6,7 @@ import io.trireme.api.schema.Schema;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.List;
 import java.util.Optional;
 
 /** Keeps {@code metadata.managedFields} across writes that are no server-side apply. */
@@ -20,7 +21,7 @@ public final class ManagedFields {
      * or stop tracking with {@code managedFields: [{}]}.
      *
      * @param before empty for a create
-     * @param after as it will be stored, defaults applied
+     * @param after as it was sent, defaults applied
      * @param subresource empty for the object itself; then what {@code after} says of owners counts
      * @param time RFC 3339, seconds
      * @return {@code after} with its managedFields; unchanged owners keep their times
@@ -34,13 +35,22 @@ public final class ManagedFields {
             String subresource,
             String time) {
         return trackUpdate(
-                before, after, schema, manager, version, subresource, time, ObjectVersions.ALIKE);
+                before,
+                after,
+                schema,
+                manager,
+                version,
+                subresource,
+                time,
+                ObjectVersions.ALIKE,
+                List.of());
     }
 
     /**
      * As above, of an object whose managers wrote it in several versions.
      *
      * @param versions the other versions of the object
+     * @param fieldsPutBack as in {@link ApplyOptions}
      */
     public static ObjectNode trackUpdate(
             Optional<ObjectNode> before,
@@ -50,14 +60,17 @@ public final class ManagedFields {
             GroupVersion version,
             String subresource,
             String time,
-            ObjectVersions versions) {
+            ObjectVersions versions,
+            List<String> fieldsPutBack) {
         var owners = startingOwners(before, after, subresource);
         var result = Owners.strip(after);
         if (owners.isEmpty() && before.isPresent()) {
             return result;
         }
         var old = before.map(Owners::strip).orElseGet(after::objectNode);
-        var comparison = new VersionedComparison(old, result, schema, version.toString(), versions);
+        var comparison =
+                new VersionedComparison(
+                        old, result, schema, version.toString(), versions, fieldsPutBack);
         recordUpdate(owners, comparison, manager, version, subresource, time);
         owners.capUpdaters();
         owners.writeTo(result);

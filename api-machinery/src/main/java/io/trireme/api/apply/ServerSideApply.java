@@ -8,6 +8,7 @@ import io.trireme.api.codec.Json;
 import io.trireme.api.schema.Schema;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
+import io.trireme.api.text.GoText;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -68,21 +69,14 @@ public final class ServerSideApply {
             ObjectVersions versions) {
         requireAppliable(config, options);
         AppliedObjectCheck.require(config, schema);
-        // A new object may bring what later writes put back.
-        var applied = live.isPresent() ? options.withoutPutBack(config) : config.deepCopy();
+        var applied = config.deepCopy();
         if (applied.get("metadata") instanceof ObjectNode metadata
                 && metadata.path("creationTimestamp").isNull()) {
             metadata.remove("creationTimestamp");
         }
         var old = live.orElseGet(config::objectNode);
         var run = new ServerSideApply(Owners.strip(old), applied, schema, options, versions);
-        var outcome = run.apply(old, options.force());
-        if (outcome instanceof Conflicts
-                && options.manager().equals(KUBECTL)
-                && run.lastAppliedAllows(old)) {
-            return run.apply(old, true);
-        }
-        return outcome;
+        return run.apply(old);
     }
 
     /**
@@ -114,42 +108,52 @@ public final class ServerSideApply {
         return new ApiStatusException(ApiStatus.badRequest(message));
     }
 
-    private ApplyOutcome apply(ObjectNode stored, boolean force) {
+    private ApplyOutcome apply(ObjectNode stored) {
         var owners = startingOwners(stored);
         var id = ManagerEntry.Id.applier(options.manager(), options.subresource());
         var last = owners.find(id);
         var version = options.version().toString();
         var time = last.map(ManagerEntry::time).orElse("");
-        var owned = OwnedPaths.of(options.withoutPutBack(config), Optional.of(schema));
-        owners.put(new ManagerEntry(id, version, time, owned));
+        var applied = OwnedPaths.of(config, Optional.of(schema));
+        owners.put(new ManagerEntry(id, version, time, applied.without(options.fieldsPutBack())));
         var merged = (ObjectNode) TreeMerge.merge(live, config, Optional.of(schema));
         var result =
                 last.isEmpty()
                         ? merged
                         : new AppliedPruning(merged, schema, version, versions)
-                                .without(last.get(), owners);
-        var comparison = comparison(result);
+                                .without(last.get(), applied, owners);
+        var comparison = comparison(live, result);
         var conflicts = conflicts(owners, id, comparison);
-        if (!force && !conflicts.isEmpty()) {
+        if (!options.force() && !conflicts.isEmpty()) {
             return new Conflicts(ApplyConflict.status(conflicts));
         }
         comparison.takeFrom(
-                owners.all().stream().filter(entry -> !entry.id().equals(id)).toList(), owners);
+                owners.all().stream().filter(other -> !other.id().equals(id)).toList(), owners);
         // An apply that changes no value changes owners alone, and those without a new time.
-        var object = live.deepCopy();
-        if (!comparison.own().isSame()) {
-            object = withoutNulls(result);
+        if (!live.equals(ServerSideApply::compareScalars, result)) {
             owners.find(id).ifPresent(own -> owners.put(own.withTime(options.time())));
         }
-        keepLastApplied(object);
-        owners.writeTo(object);
-        boolean changed = !ManagedFields.sameButTimes(stored, object);
-        return new Applied(object, changed);
+        keepLastApplied(result);
+        owners.writeTo(result);
+        return new Applied(result, !ManagedFields.sameButTimes(stored, result));
     }
 
-    private VersionedComparison comparison(ObjectNode result) {
+    /** Numbers are equal whichever Java type holds them. */
+    private static int compareScalars(JsonNode left, JsonNode right) {
+        if (left.isNumber() && right.isNumber()) {
+            return left.decimalValue().compareTo(right.decimalValue());
+        }
+        return left.equals(right) ? 0 : 1;
+    }
+
+    private VersionedComparison comparison(ObjectNode before, ObjectNode after) {
         return new VersionedComparison(
-                live, result, schema, options.version().toString(), versions);
+                before,
+                after,
+                schema,
+                options.version().toString(),
+                versions,
+                options.fieldsPutBack());
     }
 
     /** Fields of an object that nobody owns yet belong to what wrote them before. */
@@ -159,23 +163,19 @@ public final class ServerSideApply {
         if (owners.isEmpty() && !live.isEmpty()) {
             ManagedFields.recordUpdate(
                     owners,
-                    new VersionedComparison(
-                            live.objectNode(),
-                            live,
-                            schema,
-                            options.version().toString(),
-                            versions),
+                    comparison(live.objectNode(), live),
                     ManagedFields.BEFORE_FIRST_APPLY,
                     options.version(),
-                    "",
+                    options.subresource(),
                     options.time());
         }
         return owners;
     }
 
-    private static List<ManagerEntry> conflicts(
+    private List<ManagerEntry> conflicts(
             Owners owners, ManagerEntry.Id self, VersionedComparison comparison) {
         var conflicts = new ArrayList<ManagerEntry>();
+        var own = appliedClientSide();
         for (var entry : owners.all()) {
             if (entry.id().equals(self)) {
                 continue;
@@ -184,7 +184,8 @@ public final class ServerSideApply {
                     comparison
                             .in(entry.apiVersion())
                             .map(one -> entry.fields().intersection(one.addedOrModified()))
-                            .orElseGet(FieldSet::new);
+                            .orElseGet(FieldSet::new)
+                            .difference(own);
             if (!contested.isEmpty()) {
                 conflicts.add(entry.withFields(contested));
             }
@@ -192,34 +193,31 @@ public final class ServerSideApply {
         return conflicts;
     }
 
-    private boolean lastAppliedAllows(ObjectNode stored) {
+    /** The fields that kubectl applied client-side and that are unchanged. They cannot conflict. */
+    private FieldSet appliedClientSide() {
         var annotation = lastApplied(live);
-        if (annotation.isEmpty()) {
-            return false;
+        if (!isKubectlManifest() || annotation.isEmpty()) {
+            return new FieldSet();
         }
         JsonNode parsed;
         try {
             parsed = Json.parse(annotation.getBytes(UTF_8));
         } catch (ApiStatusException _) {
-            return false;
+            return new FieldSet();
         }
-        if (!(parsed instanceof ObjectNode earlier)) {
-            return false;
+        if (!(parsed instanceof ObjectNode earlier)
+                || !earlier.path("apiVersion").equals(config.path("apiVersion"))) {
+            return new FieldSet();
         }
-        var typed = Optional.of(schema);
-        var comparison = Comparison.of(live, earlier, schema);
-        var allowed =
-                OwnedPaths.of(earlier, typed)
-                        .difference(comparison.addedOrModified())
-                        .difference(comparison.removed());
-        var merged = (ObjectNode) TreeMerge.merge(live, config, typed);
-        var id = ManagerEntry.Id.applier(options.manager(), options.subresource());
-        for (var conflict : conflicts(startingOwners(stored), id, comparison(merged))) {
-            if (!conflict.fields().difference(allowed).isEmpty()) {
-                return false;
-            }
-        }
-        return true;
+        var comparison = Comparison.of(earlier, live, schema);
+        return OwnedPaths.of(earlier, Optional.of(schema))
+                .difference(comparison.addedOrModified())
+                .difference(comparison.removed());
+    }
+
+    /** The config of a scale stands for a Scale, not for the object's manifest. */
+    private boolean isKubectlManifest() {
+        return options.manager().equals(KUBECTL) && !options.subresource().equals("scale");
     }
 
     private static String lastApplied(ObjectNode object) {
@@ -228,38 +226,16 @@ public final class ServerSideApply {
 
     /** Keeps the annotation of client-side apply true, so that one may go back to it. */
     private void keepLastApplied(ObjectNode object) {
-        if (options.manager().equals(KUBECTL) && !lastApplied(live).isEmpty()) {
+        if (isKubectlManifest() && !lastApplied(object).isEmpty()) {
             var text = config.deepCopy();
             if (text.path("metadata").path("annotations") instanceof ObjectNode annotations) {
                 annotations.remove(LAST_APPLIED);
+            } else {
+                text.withObjectProperty("metadata").remove("annotations");
             }
             object.withObjectProperty("metadata")
                     .withObjectProperty("annotations")
-                    .put(LAST_APPLIED, text + "\n");
-        }
-    }
-
-    /** Nulls are gone once Go has decoded the object, but for values of maps of strings. */
-    private ObjectNode withoutNulls(ObjectNode object) {
-        removeNulls(object, Optional.of(schema));
-        return object;
-    }
-
-    private static void removeNulls(JsonNode value, Optional<Schema> schema) {
-        if (value instanceof ObjectNode object) {
-            for (String name : List.copyOf(object.propertyNames())) {
-                var inner = Shape.field(schema, name);
-                if (!object.get(name).isNull()) {
-                    removeNulls(object.get(name), inner);
-                } else if (!Shape.isNamed(schema, name)
-                        && inner.filter(map -> map.type() == Schema.Type.STRING).isPresent()) {
-                    object.put(name, "");
-                } else {
-                    object.remove(name);
-                }
-            }
-        } else {
-            value.forEach(item -> removeNulls(item, schema.flatMap(Schema::items)));
+                    .put(LAST_APPLIED, GoText.json(text) + "\n");
         }
     }
 }

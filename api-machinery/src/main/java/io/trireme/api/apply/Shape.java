@@ -20,8 +20,8 @@ enum Shape {
     static Shape of(Optional<Schema> schema, JsonNode left, JsonNode right) {
         var sample = left == null || left.isNull() ? right : left;
         boolean isObject = sample != null && sample.isObject();
-        if (schema.isEmpty()) {
-            return isObject ? FIELDS : WHOLE;
+        if (schema.isEmpty() || isUntyped(schema.get())) {
+            return isObject && FIELDS.fits(right) ? FIELDS : WHOLE;
         }
         var declared = schema.get();
         var shape =
@@ -36,6 +36,10 @@ enum Shape {
                     case STRING, INTEGER, NUMBER, BOOLEAN, INT_OR_STRING, ANY -> WHOLE;
                 };
         return shape.fits(left) && shape.fits(right) ? shape : WHOLE;
+    }
+
+    private static boolean isUntyped(Schema schema) {
+        return schema.type() == Schema.Type.ANY && schema.definitionName().isEmpty();
     }
 
     private boolean fits(JsonNode value) {

@@ -4,6 +4,7 @@ import io.trireme.api.schema.Schema;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -14,23 +15,27 @@ final class VersionedComparison {
     private final ObjectNode after;
     private final Schema schema;
     private final ObjectVersions versions;
+    private final List<String> ignored;
     private final Comparison own;
     private final Map<String, Optional<Comparison>> known = new TreeMap<>();
 
     /**
      * @param apiVersion that the objects are in
+     * @param ignored the dotted paths of fields that the write will put back
      */
     VersionedComparison(
             ObjectNode before,
             ObjectNode after,
             Schema schema,
             String apiVersion,
-            ObjectVersions versions) {
+            ObjectVersions versions,
+            List<String> ignored) {
+        this.ignored = ignored;
         this.before = before;
         this.after = after;
         this.schema = schema;
         this.versions = versions;
-        own = Comparison.of(before, after, schema);
+        own = Comparison.of(before, after, schema).without(ignored);
         known.put(apiVersion, Optional.of(own));
     }
 
@@ -53,7 +58,8 @@ final class VersionedComparison {
         return old.isEmpty() || now.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        Comparison.of(old.get().object(), now.get().object(), now.get().schema()));
+                        Comparison.of(old.get().object(), now.get().object(), now.get().schema())
+                                .without(ignored));
     }
 
     /** Takes from all managers what the write changed or removed. */

@@ -7,7 +7,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * What one kind adds to the generic path of a write. All methods are pure: they look at and change
@@ -90,17 +89,14 @@ public interface KindRules {
      */
     Optional<KindRules> subresource(String name);
 
-    /** Fields of the object that no manager comes to own by a create. */
-    Set<String> disownedOnCreate();
-
     /**
-     * Fields, by dotted path, that a write puts back to what they were, so that who applies them
-     * does not come to own them.
+     * Fields, by dotted path, that a write puts back to what they were, so that writing them
+     * changes no owner.
      *
      * @param subresource through which it is written; empty for the object itself
      */
     List<String> fieldsPutBack(String subresource);
 
-    /** Whether who sets a field in an update owns it, even if the update then puts it back. */
+    /** Whether a write to a {@link #subresource} owns the fields that are then put back. */
     boolean ownsWhatIsPutBack();
 }

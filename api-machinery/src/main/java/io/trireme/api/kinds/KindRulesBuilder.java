@@ -8,7 +8,6 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -68,7 +67,7 @@ public final class KindRulesBuilder {
     boolean gracefulDelete;
     boolean orphansDependents;
     final SortedMap<String, KindRules> subresources = new TreeMap<>();
-    Set<String> disownedOnCreate = Set.of();
+    List<String> fieldsPutBack = List.of("status");
     boolean ownsWhatIsPutBack;
     boolean unqualifiedFinalizers;
 
@@ -203,13 +202,13 @@ public final class KindRulesBuilder {
         return this;
     }
 
-    /** Fields that no manager comes to own by a create. */
-    public KindRulesBuilder disownedOnCreate(String... fields) {
-        disownedOnCreate = Set.of(fields);
+    /** The fields that no manager comes to own by writing the object; by default the status. */
+    public KindRulesBuilder fieldsPutBack(String... fields) {
+        fieldsPutBack = List.of(fields);
         return this;
     }
 
-    /** Who sets a field in an update owns it, even if the update then puts it back. */
+    /** See {@link KindRules#ownsWhatIsPutBack}. */
     public KindRulesBuilder ownsWhatIsPutBack() {
         ownsWhatIsPutBack = true;
         return this;

@@ -165,14 +165,9 @@ final class SteppedKindRules implements KindRules {
     }
 
     @Override
-    public Set<String> disownedOnCreate() {
-        return steps.disownedOnCreate;
-    }
-
-    @Override
     public List<String> fieldsPutBack(String subresource) {
         return switch (subresource) {
-            case "" -> steps.hasStatus ? List.of("status") : List.of();
+            case "" -> steps.hasStatus ? steps.fieldsPutBack : List.of();
             case "status" -> steps.statusMetadata.fieldsPutBack();
             case String _ -> List.of();
         };

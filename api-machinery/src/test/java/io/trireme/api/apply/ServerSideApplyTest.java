@@ -20,6 +20,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -45,6 +47,32 @@ class ServerSideApplyTest {
                 "[{\"manager\":\"m1\",\"operation\":\"Apply\",\"apiVersion\":\"v1\",\"time\":\"t2\","
                         + "\"fieldsType\":\"FieldsV1\",\"fieldsV1\":{\"f:data\":{\"f:a\":{}}}}]",
                 managedFields(second));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"labels\":{\"k\":\"v\"}}",
+                "{\"annotations\":{\"k\":\"v\"}}",
+                "{\"finalizers\":[\"a/b\"]}"
+            })
+    void theLastOwnedFieldOfMetadataCanBeDropped(String field) {
+        var bare = data(Map.of("a", "1"));
+        var config = bare.deepCopy();
+        config.withObjectProperty("metadata").setAll((ObjectNode) JSON.readTree(field));
+        var first = applied(Optional.empty(), config, "m1", "t1");
+
+        assertEquals(bare, Owners.strip(applied(Optional.of(first), bare, "m1", "t2")));
+    }
+
+    @Test
+    void anApplyThatOnlyReordersAListTakesEffect() {
+        var config = data(Map.of("a", "1"));
+        config.withObjectProperty("metadata").putArray("finalizers").add("a/a").add("a/b");
+        var first = applied(Optional.empty(), config, "m1", "t1");
+        config.withObjectProperty("metadata").putArray("finalizers").add("a/b").add("a/a");
+
+        assertEquals(config, Owners.strip(applied(Optional.of(first), config, "m1", "t2")));
     }
 
     @Test
@@ -247,5 +275,22 @@ class ServerSideApplyTest {
 
     private static String managedFields(ObjectNode object) {
         return object.path("metadata").path("managedFields").toString();
+    }
+
+    @Test
+    void metadataSurvivesWhenAnOwnedFieldIsNowPutBack() {
+        var bare = data(Map.of("a", "1"));
+        var config = bare.deepCopy();
+        config.withObject("/metadata/labels").put("k", "v");
+        var first = applied(Optional.empty(), config, "m1", "t1");
+        var options =
+                new ApplyOptions(
+                        "m1", false, GroupVersion.parse("v1"), "", "t2", List.of("metadata"));
+
+        var outcome =
+                (ApplyOutcome.Applied)
+                        ServerSideApply.apply(Optional.of(first), bare, CONFIG_MAP, options);
+
+        assertEquals(bare, Owners.strip(outcome.object()));
     }
 }

@@ -12,7 +12,6 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The rules of a kind that holds pods or templates of pods, where the cluster allows no privileged
@@ -137,11 +136,6 @@ record UnprivilegedRules(KindRules rules, List<String> podSpec) implements KindR
     @Override
     public boolean updateMayOverwrite() {
         return rules.updateMayOverwrite();
-    }
-
-    @Override
-    public Set<String> disownedOnCreate() {
-        return rules.disownedOnCreate();
     }
 
     @Override

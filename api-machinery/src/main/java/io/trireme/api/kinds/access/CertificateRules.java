@@ -20,7 +20,7 @@ public final class CertificateRules {
                 .emptyFields(CertificateRules::emptyFields)
                 .nameRule(NameRules.PATH_SEGMENT)
                 .status(StatusMetadata.ALL_OPEN)
-                .disownedOnCreate("spec", "status")
+                .fieldsPutBack("spec", "status")
                 .onUpdate((object, before) -> Fields.copy(before, object, "spec"))
                 .checkCreate(CertificateCheck::create)
                 .checkUpdate(CertificateCheck::update)

@@ -54,11 +54,11 @@ public final class CoreRules {
                 .subresource(
                         "finalize",
                         new KindRulesBuilder().checkUpdate(NamespaceCheck::finalizers).build())
-                .ownsWhatIsPutBack()
                 .build();
     }
 
     private static void namespaceDefaults(ObjectNode object) {
+        Fields.putIfAbsent(Fields.child(object, "status"), "phase", "Active");
         var metadata = Fields.child(object, "metadata");
         String name = Fields.text(metadata, "name");
         if (!name.isEmpty()) {

@@ -50,8 +50,6 @@ public final class CustomDefinitionRules {
                 .warnings(CustomDefinitionRules::warn)
                 .unqualifiedFinalizers()
                 .updateNeedsVersion()
-                // The stored versions are the server's to tell, whoever changes them.
-                .ownsWhatIsPutBack()
                 .build();
     }
 

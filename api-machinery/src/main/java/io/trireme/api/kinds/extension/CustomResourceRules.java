@@ -275,17 +275,11 @@ public final class CustomResourceRules implements KindRules {
         return Optional.empty();
     }
 
-    /** The status, if a create drops it. */
-    @Override
-    public Set<String> disownedOnCreate() {
-        return status ? Set.of("status") : Set.of();
-    }
-
     @Override
     public List<String> fieldsPutBack(String subresource) {
         return switch (subresource) {
             case "" -> status ? List.of("status") : List.of();
-            case "status" -> List.of("spec");
+            case "status" -> List.of("spec", "metadata");
             case String _ -> List.of();
         };
     }

@@ -63,7 +63,6 @@ public final class ServiceRules {
                 .checkStatusUpdate(LoadBalancerCheck::serviceStatus)
                 .warnings(NetworkWarnings::service)
                 .statusWarnings(NetworkWarnings::loadBalancer)
-                .ownsWhatIsPutBack()
                 .updateMayCreate()
                 .build();
     }

@@ -7,7 +7,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
@@ -117,11 +116,6 @@ final class ConvertedKindRules implements KindRules {
     public Optional<KindRules> subresource(String name) {
         return rules.subresource(name)
                 .map(part -> new ConvertedKindRules(part, toStored, toServed));
-    }
-
-    @Override
-    public Set<String> disownedOnCreate() {
-        return rules.disownedOnCreate();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.trireme.api.codec.ObjectDecoder;
 import io.trireme.api.custom.StructuralSchema;
 import io.trireme.api.definition.CustomDefinition;
 import io.trireme.api.definition.CustomVersion;
+import io.trireme.api.schema.Pruning;
 import io.trireme.api.schema.Schema;
 import io.trireme.api.schema.SchemaDefaults;
 import io.trireme.api.selector.FieldSelector;
@@ -131,7 +132,11 @@ final class CustomView implements ObjectView, ObjectVersions {
             return Optional.of(new Versioned(object, wanted));
         }
         var converted = to(new ArrayList<>(List.of(object.deepCopy())), apiVersion).getFirst();
-        return Optional.of(new Versioned(remote ? converted : pruned(converted, wanted), wanted));
+        if (!remote) {
+            // Nulls and empty values stay, because managers own them too.
+            var _ = Pruning.removeUnknown(converted, wanted);
+        }
+        return Optional.of(new Versioned(converted, wanted));
     }
 
     private static String version(ObjectNode object) {

@@ -292,7 +292,7 @@ public final class Patching {
                                 context.subresource(),
                                 Ownership.time(context, clock),
                                 context.resource().rules().fieldsPutBack(context.subresource())),
-                        context.resource().view().versions());
+                        Ownership.versions(context));
         return switch (outcome) {
             case ApplyOutcome.Applied(var object, _) ->
                     ObjectDecoder.conform(object, definition.schema()).object();

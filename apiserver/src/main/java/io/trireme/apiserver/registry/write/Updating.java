@@ -1,6 +1,5 @@
 package io.trireme.apiserver.registry.write;
 
-import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.KindRules;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.api.status.Verdict;
@@ -224,20 +223,11 @@ public final class Updating {
     /** The object without what the write may not touch, and with its managedFields. */
     private ObjectNode prepare(
             WriteContext context, Kind kind, Changed changed, ObjectNode before) {
-        boolean ownsWhatIsPutBack =
-                switch (kind) {
-                    case MAIN -> context.resource().rules().ownsWhatIsPutBack();
-                    case PART -> partRules(context).ownsWhatIsPutBack();
-                    case STATUS, INTERNAL -> false;
-                };
-        if (!ownsWhatIsPutBack) {
+        if (kind == Kind.PART && !partRules(context).ownsWhatIsPutBack()) {
             putBack(context, kind, changed.object(), before);
             return tracked(context, changed, before);
         }
-        if (kind == Kind.MAIN) {
-            // The status is no part of what this write may own.
-            Fields.copy(before, changed.object(), "status");
-        }
+        // As in Kubernetes, owners follow what was sent, not what the kind's rules make of it.
         var tracked = tracked(context, changed, before);
         putBack(context, kind, tracked, before);
         return tracked;
