@@ -55,6 +55,7 @@ final class NightlyScriptTest {
                         "scenarios passed",
                         "simulation passed",
                         "fuzz passed",
+                        "apply passed",
                         "chaos FAILED",
                         "overload FAILED",
                         "restarts passed",

@@ -39,12 +39,13 @@ class DifferentialIT {
         try (var kubernetes = new KubeApiServer(directory);
                 var trireme = new TriremeServer()) {
             kubernetes.start(Path.of(System.getProperty("differential.apiserver")));
+            assertEquals(36, kubernetes.minorVersion(), "the minor version of kube-apiserver");
             workload.run(
                     List.of(kubernetes, trireme),
                     request -> compare(request, kubernetes.send(request), trireme.send(request)));
         }
         if (RECORD) {
-            Digests.write(digests);
+            Digests.write(Digests.DRY_RUNS, digests);
         }
         assertEquals(
                 "",

@@ -25,16 +25,24 @@ final class Findings {
                             + "|(?<=kube-api-access-)\\w{5}"
                             + "|(?<=[nN]odePort = )(?!30001)\\d+");
 
-    private static final List<Accepted> ACCEPTED =
-            Resources.yaml("accepted.yaml").get("masked").valueStream().map(Accepted::of).toList();
+    private static final List<Accepted> MASKED = masks("masked");
+    static final List<Accepted> MASKED_IN_SEQUENCES = masks("maskedInSequences");
 
     private static final List<JsonNode> SKIPPED =
             Resources.yaml("accepted.yaml").get("skipped").valueStream().toList();
 
     private Findings() {}
 
+    private static List<Accepted> masks(String section) {
+        return Resources.yaml("accepted.yaml")
+                .get(section)
+                .valueStream()
+                .map(Accepted::of)
+                .toList();
+    }
+
     /** A documented difference: the matches of a pattern are removed from both servers' lines. */
-    private record Accepted(Pattern path, Pattern text) {
+    record Accepted(Pattern path, Pattern text) {
         static Accepted of(JsonNode entry) {
             return new Accepted(
                     Pattern.compile(entry.path("path").asString("")),
@@ -63,7 +71,7 @@ final class Findings {
                                                 && finds(entry, "response", reference.body()));
     }
 
-    private static boolean finds(JsonNode entry, String pattern, String text) {
+    static boolean finds(JsonNode entry, String pattern, String text) {
         return Pattern.compile(entry.path(pattern).asString("")).matcher(text).find();
     }
 
@@ -84,8 +92,11 @@ final class Findings {
                             + ": "
                             + cause.path("message").asString(""));
         }
-        var accepted =
-                ACCEPTED.stream().filter(one -> one.path.matcher(request.path()).find()).toList();
+        return mask(lines, request.path(), MASKED);
+    }
+
+    static SortedSet<String> mask(Set<String> lines, String path, List<Accepted> masks) {
+        var accepted = masks.stream().filter(one -> one.path.matcher(path).find()).toList();
         var masked = new TreeSet<String>();
         for (String line : lines) {
             String shown = GENERATED.matcher(line).replaceAll("<generated>");
@@ -98,7 +109,7 @@ final class Findings {
         return masked;
     }
 
-    private static void addFields(String path, JsonNode value, SortedSet<String> lines) {
+    static void addFields(String path, JsonNode value, SortedSet<String> lines) {
         if (value.isEmpty()) {
             lines.add(path + " = " + value);
         } else if (value.isArray()) {

@@ -1,10 +1,9 @@
 package io.trireme.apiserver.differential;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.codec.Json;
 import io.trireme.ports.FreePorts;
 import io.trireme.serving.http.TestPki;
 
@@ -49,6 +48,7 @@ final class KubeApiServer implements Server, AutoCloseable {
         String etcd = "http://127.0.0.1:" + ports.next();
         run(
                 "etcd",
+                "--unsafe-no-fsync",
                 "--data-dir=" + directory.resolve("etcd"),
                 "--listen-client-urls=" + etcd,
                 "--advertise-client-urls=" + etcd,
@@ -81,14 +81,30 @@ final class KubeApiServer implements Server, AutoCloseable {
                         () -> !processes.stream().allMatch(Process::isAlive))
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> send(to("/readyz")).status() == 200);
-        String version = send(to("/version")).body();
-        assertTrue(version.contains("\"v1.36."), "kube-apiserver 1.36 is needed, not " + version);
+    }
+
+    /** The minor version, such as 36. */
+    int minorVersion() throws IOException, InterruptedException {
+        return Integer.parseInt(
+                Json.parse(send(to("/version")).body().getBytes(UTF_8))
+                        .path("gitVersion")
+                        .asString()
+                        .split("\\.", -1)[1]);
     }
 
     private void run(String... command) throws IOException {
         var log = directory.resolve(Path.of(command[0]).getFileName() + ".log").toFile();
-        processes.add(
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log).start());
+        try {
+            processes.add(
+                    new ProcessBuilder(command)
+                            .redirectErrorStream(true)
+                            .redirectOutput(log)
+                            .start());
+        } catch (IOException e) {
+            throw new IOException(
+                    "install etcd and kube-apiserver, such as conda-forge's etcd and kubernetes-server",
+                    e);
+        }
     }
 
     @Override

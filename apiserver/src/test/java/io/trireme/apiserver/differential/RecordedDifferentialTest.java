@@ -15,7 +15,7 @@ import java.util.List;
 class RecordedDifferentialTest {
     @Test
     void dryRunsGetTheRecordedResponses() throws Exception {
-        var recorded = Digests.read().iterator();
+        var recorded = Digests.read(Digests.DRY_RUNS).iterator();
         var differing = new ArrayList<String>();
         try (var trireme = new TriremeServer()) {
             Digests.WORKLOAD.run(

@@ -1,17 +1,19 @@
 package io.trireme.apiserver.differential;
 
 /**
- * A write: a POST of an object, or a PATCH with a JSON merge patch.
+ * An HTTP request.
  *
  * @param path without a query
  */
-record Request(String method, String path, boolean dryRun, String body) {
-    String contentType() {
-        return method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
-    }
-
-    String query() {
-        return dryRun ? "fieldManager=test&dryRun=All" : "fieldManager=test";
+record Request(String method, String path, String query, String contentType, String body) {
+    /** A request of the manager "test". A PATCH is a JSON merge patch. */
+    Request(String method, String path, boolean dryRun, String body) {
+        this(
+                method,
+                path,
+                dryRun ? "fieldManager=test&dryRun=All" : "fieldManager=test",
+                method.equals("PATCH") ? "application/merge-patch+json" : "application/json",
+                body);
     }
 
     @Override

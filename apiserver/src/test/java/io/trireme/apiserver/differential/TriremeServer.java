@@ -32,11 +32,14 @@ final class TriremeServer implements Server, AutoCloseable {
                                                 Optional.empty(),
                                                 "test"),
                                         User.of("admin", User.MASTERS, "system:authenticated"));
-        if (!request.dryRun()) {
-            registry.catchUp();
-        }
+
         return new Response(
                 reply.status(), reply.headers().all("Warning"), new String(reply.body(), UTF_8));
+    }
+
+    @Override
+    public void awaitCaches() throws InterruptedException {
+        registry.catchUp();
     }
 
     @Override

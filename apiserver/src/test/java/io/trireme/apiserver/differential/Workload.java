@@ -68,12 +68,13 @@ record Workload(long seed, int density) {
         return Math.ceilDiv(edits.size() * density, 100);
     }
 
-    private static void store(List<Server> servers, List<Request> requests)
+    static void store(List<Server> servers, List<Request> requests)
             throws IOException, InterruptedException {
         for (Server server : servers) {
             for (Request request : requests) {
                 Response response = server.send(request);
                 assertEquals(2, response.status() / 100, request + "\n" + response.body());
+                server.awaitCaches();
             }
         }
     }

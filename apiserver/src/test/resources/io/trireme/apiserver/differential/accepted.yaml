@@ -50,3 +50,65 @@ skipped:
   request: '^POST .*/limitranges (?!.*"name":"x")'
 - reason: Kubernetes rejects a malformed name of a service account before it looks the account up.
   response: error looking up service account.*(invalid resource name|\\n)
+
+# As "masked", for the steps of sequences.
+maskedInSequences:
+- reason: A zero value that the client left out of a status is not always written back.
+  path: /(nodes|pods)/
+  remove: ^field \.status.*\.(lastHeartbeatTime|lastState|running|startedAt) = (null|\{\})$|^owner .*\.f:(lastHeartbeatTime|lastState|startedAt)$
+
+# Differences that end the comparison of a sequence. "step" must match the step followed by the live object, "response" kube-apiserver's
+# response, and "lines" every line that only Kubernetes (-) or only Trireme (+) has.
+divergences:
+- reason: Kubernetes fails with 500 on an apply to a custom resource's scale if it has to convert the Scale.
+  step: ^\w*APPLY by \w+ \S+/scale
+  response: request to convert CR to an invalid group/version
+- reason: Kubernetes tracks a write to scale on a Scale, which has its own version, omits a zero, and has no managers if nobody owns the replicas. Trireme tracks it on the object.
+  step: ^\w+ by \w+ \S+/scale
+  lines: ^. (owner \S+ (\.f:spec(\.f:replicas)?|has two entries)$|owner before-first-apply|conflict with)
+- reason: For the same cause, Kubernetes finds conflicts on scale where the replicas have no owner, or stay zero.
+  step: ^APPLY by \w+ \S+/scale (\S+"replicas":0\S+ on .*"replicas":0|(?!.*"f:spec":\{((?!"manager").)*"f:replicas"))
+  response: FieldManagerConflict
+- reason: Kubernetes rejects an apply that sets or leaves a null in a custom resource's field that is not nullable. Trireme drops the null, as both do on an update.
+  step: ^\w*APPLY by \w+ /apis/example.org
+  response: 'must be of type [a-z,]+: \\"null\\"'
+  lines: ^- status 422|^\+ (status 20|field|owner)
+- reason: Kubernetes lets a status write take spec fields from managers of a custom resource's other version, although it discards them.
+  step: &statusWrite ^\w+ by \w+ /apis/example.org/(v\d)/\S+/status .*"apiVersion":"example.org/(?!\1)v\d","fieldsType
+  lines: ^\+ owner \S+ \.f:spec|^- conflict with .* \.spec
+- reason: Kubernetes reports conflicts on those discarded spec fields.
+  step: *statusWrite
+  lines: ^- (status 409|conflict with .* \.spec)|^\+ (status 200|field|owner)
+  response: FieldManagerConflict
+- reason: Kubernetes lets a write take status fields from managers of a custom resource's other version, although it discards them.
+  step: &mainWrite ^\w+ by \w+ /apis/example.org/(v\d)/\S+\d .*"apiVersion":"example.org/(?!\1)v\d","fieldsType
+  lines: ^\+ owner \S+ \.f:status|^- conflict with .* \.status
+- reason: Kubernetes reports conflicts on those discarded status fields.
+  step: *mainWrite
+  lines: ^- (status 409|conflict with .* \.status)|^\+ (status 200|field|owner)
+  response: FieldManagerConflict
+- reason: Kubernetes tries to create a missing Service or ValidatingAdmissionPolicy on a write to its status. Trireme responds with 404.
+  step: ^\w+ by \w+ \S+/(services|validatingadmissionpolicies)/\w+/status .* on \{\}$
+  lines: ^-|^\+ status 404
+- reason: Kubernetes changes the owners of metadata on a write to a ResourceClaim's status, although it discards the metadata.
+  step: ^\w+ by \w+ \S+/resourceclaims/\w+/status
+  lines: ^. owner \S+ \.f:metadata
+- reason: Kubernetes reports conflicts on that discarded metadata.
+  step: ^APPLY by \w+ \S+/resourceclaims/\w+/status
+  lines: ^- (status 409|conflict with .* \.metadata)|^\+ (status 200|field|owner)
+  response: FieldManagerConflict
+- reason: Before 1.36, an apply to the status of a custom resource without managers gives its metadata an owner.
+  step: ^\w*APPLY by \w+ /apis/example.org/\S+/status
+  lines: ^- owner before-first-apply\S+ \.f:metadata
+- reason: Kubernetes turns null metadata of an embedded resource into an empty object. Trireme drops it.
+  lines: ^- field \.spec\.embedded\.metadata = \{\}$
+- reason: Kubernetes raises the generation for an applied null or empty value in an embedded resource's metadata, although the stored value stays.
+  step: ^\w*APPLY by \w+ \S+ \S*"ConfigMap","metadata":\S{0,100}(null|\{\}|\[\])
+  lines: ^. field \.metadata\.generation
+- reason: Kubernetes adds zero values to container statuses, so applying the same atomic list again counts as a change.
+  step: ^\w*APPLY by \w+ \S+/pods/\w+/status
+  lines: ^(- conflict with|\+ owner) .*containerStatuses$
+- reason: For the same cause, it reports a conflict.
+  step: ^APPLY by \w+ \S+/pods/\w+/status
+  lines: ^- (status 409|conflict with .*containerStatuses$)|^\+ (status 200|field|owner)
+  response: FieldManagerConflict
