@@ -46,6 +46,14 @@ final class UnhealthyServerTest {
     }
 
     @Test
+    void aLongStallMakesItUnreadyWithoutOthers() {
+        var stalled = new Health("s2", seenBy("s2", false).unhealthy(), false, true);
+        try (var store = new InMemoryStore()) {
+            assertEquals(Map.of("etcd", CAUSE), new StoreReadiness(store, () -> stalled).checks());
+        }
+    }
+
+    @Test
     void itLeavesTheEndpointsOnlyIfOthersCanServe() {
         assertEquals(Set.of("s2"), UnhealthyEndpoints.plan(seenBy("s2", true), () -> false));
         assertEquals(Set.of(), UnhealthyEndpoints.plan(seenBy("s2", false), () -> true));

@@ -88,7 +88,7 @@ final class LeadershipEvents {
                                         .formatted(before.leader(), leader));
                 case UNHEALTHY ->
                         new EventCause(
-                                "unhealthy",
+                                "leader-unhealthy",
                                 "%s because %s was unhealthy.".formatted(elected, before.leader()));
                 case PROCESS_EXIT ->
                         new EventCause(

@@ -44,7 +44,9 @@ public final class StoreReadiness implements Readiness {
         // Health comes first: the store's status may wait for the disk that has stalled.
         Health now = health.get();
         return check(
-                now.shouldYield() ? now.findOwn().orElseThrow().cause() : reason(store.status()));
+                now.shouldYield() || now.stalled()
+                        ? now.findOwn().orElseThrow().cause()
+                        : reason(store.status()));
     }
 
     private static SortedMap<String, String> check(String reason) {

@@ -10,10 +10,20 @@ import java.util.TreeMap;
  *
  * @param unhealthy by member id; may include {@code self}
  * @param othersCanServe whether a quorum of healthy voters exists without {@code self}
+ * @param stalled whether {@code self} has made no progress for so long that requests time out
  */
-public record Health(String self, SortedMap<String, Symptom> unhealthy, boolean othersCanServe) {
+public record Health(
+        String self,
+        SortedMap<String, Symptom> unhealthy,
+        boolean othersCanServe,
+        boolean stalled) {
     public Health {
         unhealthy = Collections.unmodifiableSortedMap(new TreeMap<>(unhealthy));
+    }
+
+    /** The result of a member that is not stalled. */
+    public Health(String self, SortedMap<String, Symptom> unhealthy, boolean othersCanServe) {
+        this(self, unhealthy, othersCanServe, false);
     }
 
     /** The state before the first observation. */

@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * One member's health model. Each member evaluates only itself, against the others' reports. It
@@ -23,6 +24,9 @@ public final class HealthModel {
 
     /** Requests time out after a stall of this length, so it is reported even if all share it. */
     private static final long STALL_MILLIS_MAX = 10_000;
+
+    /** Peers that refuse connections have probably exited, but a firewall can refuse too. */
+    private static final long REFUSAL_MILLIS_MAX = 30_000;
 
     /** A new process shakes hands and responds slowly while its code is cold. */
     private static final long HANDSHAKE_GRACE_MILLIS = 5_000;
@@ -42,6 +46,7 @@ public final class HealthModel {
     private final String self;
     private final SortedMap<String, PeerState> peers = new TreeMap<>();
     private final OutlierDetector outliers = new OutlierDetector();
+    private final IndexLag commitLag = new IndexLag();
     private final IndexLag applyLag = new IndexLag();
     private final IndexLag replicationLag = new IndexLag();
     private Optional<HealthReport> own = Optional.empty();
@@ -104,19 +109,14 @@ public final class HealthModel {
         peers.keySet().removeIf(peer -> peer.equals(self) || !seen.members().contains(peer));
 
         List<HealthReport> reports = peerReports();
-        List<HealthReport> healthyVoters =
-                reports.stream()
-                        .filter(one -> seen.voters().contains(one.member()))
-                        .filter(one -> one.symptom().isEmpty())
-                        .toList();
+        Voters others = voters(seen, reports);
         Map<String, Link> links = new TreeMap<>();
         peers.forEach((id, peer) -> links.put(id, peer.link(now)));
         Map<Signal, Long> delays = measure(seen, reports, links, stepMillis);
 
-        Optional<Symptom> symptom =
-                outliers.update(delays, healthyVoters, seen.quorum(), !caughtUp, now);
-        boolean othersCanServe = healthyVoters.size() >= seen.quorum();
-        if (symptom.isEmpty() && isCutOff(seen)) {
+        Optional<Symptom> symptom = outliers.update(delays, others, !caughtUp, now);
+        boolean othersCanServe = others.canReplace(Signal.isStalled(delays));
+        if (symptom.isEmpty() && isCutOff(seen, delays)) {
             symptom = Optional.of(Signal.QUORUM_SILENCE.symptom(delays.get(Signal.QUORUM_SILENCE)));
             // Heartbeats are small, and may arrive where probes do not.
             othersCanServe = seen.follows();
@@ -125,7 +125,12 @@ public final class HealthModel {
             // The member is no outlier, so the others have or just had the same stall.
             othersCanServe &= symptom.isEmpty();
         }
-        var health = new Health(self, unhealthy(symptom), othersCanServe);
+        var health =
+                new Health(
+                        self,
+                        unhealthy(symptom),
+                        othersCanServe,
+                        findLongStall(delays).isPresent());
         own =
                 Optional.of(
                         new HealthReport(
@@ -136,8 +141,13 @@ public final class HealthModel {
                                 links,
                                 symptom,
                                 health.shouldYield()));
-        int ownVote = symptom.isEmpty() && seen.voters().contains(self) ? 1 : 0;
-        return new Result(health, excluded(seen, healthyVoters.size() + ownVote));
+        return new Result(health, excluded(seen));
+    }
+
+    private static Voters voters(Observation seen, List<HealthReport> reports) {
+        return new Voters(
+                reports.stream().filter(one -> seen.voters().contains(one.member())).toList(),
+                seen.quorum());
     }
 
     private Map<Signal, Long> measure(
@@ -152,6 +162,14 @@ public final class HealthModel {
             long max = signal.type == Signal.Type.STALL ? before + stepMillis : Long.MAX_VALUE;
             delays.put(signal, Math.min(delay.getValue(), max));
         }
+        // The target is the next entry, so that a leader with a long queue is not stalled.
+        long next =
+                seen.leader().filter(self::equals).isPresent()
+                        ? Math.min(seen.synced(), seen.committed() + 1)
+                        : -1;
+        delays.put(
+                Signal.COMMIT_STALL,
+                commitLag.update(next, next < 0 ? Long.MAX_VALUE : seen.committed(), now));
         long committed = reports.stream().mapToLong(HealthReport::committed).max().orElse(-1);
         caughtUp |= now >= WARM_UP_MILLIS || (committed >= 0 && seen.applied() >= committed);
         delays.put(Signal.APPLY_LAG, applyLag.update(seen.committed(), seen.applied(), now));
@@ -200,8 +218,14 @@ public final class HealthModel {
     }
 
     /** Whether the silent voters could be a quorum that goes on without this member. */
-    private boolean isCutOff(Observation seen) {
-        return seen.voters().stream().filter(this::isSilent).count() >= seen.quorum();
+    private boolean isCutOff(Observation seen, Map<Signal, Long> delays) {
+        boolean refusedTooLong =
+                delays.getOrDefault(Signal.QUORUM_SILENCE, 0L) >= REFUSAL_MILLIS_MAX;
+        return seen.voters().stream()
+                        .filter(id -> !id.equals(self))
+                        .filter(id -> isSilent(id) || (refusedTooLong && findReport(id).isEmpty()))
+                        .count()
+                >= seen.quorum();
     }
 
     private boolean isSilent(String member) {
@@ -237,12 +261,16 @@ public final class HealthModel {
         return unhealthy;
     }
 
-    private Set<String> excluded(Observation seen, int healthyVoters) {
+    private Set<String> excluded(Observation seen) {
         Set<String> excluded = new TreeSet<>();
-        if (healthyVoters >= seen.quorum() && now >= suspendedUntil) {
-            peers.keySet().stream().filter(this::isSilent).forEach(excluded::add);
+        Voters all = voters(seen, Stream.concat(own.stream(), peerReports().stream()).toList());
+        if (all.canReplace(true) && now >= suspendedUntil) {
+            // An older build has no report that could be relayed around one broken link.
+            peers.keySet().stream()
+                    .filter(peer -> isSilent(peer) && othersCannotReach(peer))
+                    .forEach(excluded::add);
             peerReports().stream()
-                    .filter(HealthReport::yields)
+                    .filter(one -> one.yields() && all.canReplace(Signal.isStalled(one.delays())))
                     .forEach(report -> excluded.add(report.member()));
         }
         if (excluded.isEmpty() || seen.leader().filter(id -> !excluded.contains(id)).isPresent()) {

@@ -16,6 +16,7 @@ public record Observation(
         Set<String> voters,
         Optional<String> leader,
         boolean follows,
+        long synced,
         long committed,
         long applied,
         Map<Signal, Long> delays) {

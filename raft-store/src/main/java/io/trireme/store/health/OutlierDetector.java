@@ -1,7 +1,6 @@
 package io.trireme.store.health;
 
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -19,19 +18,13 @@ final class OutlierDetector {
     private long heldUntil = -RELAPSE_MILLIS;
 
     /**
-     * @param others the reports of the other healthy voters
      * @param starting whether the member still catches up after its start, which needs no hold
      */
-    Optional<Symptom> update(
-            Map<Signal, Long> own,
-            List<HealthReport> others,
-            int quorum,
-            boolean starting,
-            long now) {
+    Optional<Symptom> update(Map<Signal, Long> own, Voters others, boolean starting, long now) {
         Optional<Symptom> found = Optional.empty();
         for (Signal signal : Signal.values()) {
             long millis = own.getOrDefault(signal, 0L);
-            if (!isOutlier(signal, millis, others, quorum)) {
+            if (!isOutlier(signal, millis, others)) {
                 outlierSince.remove(signal);
                 continue;
             }
@@ -45,16 +38,20 @@ final class OutlierDetector {
         return starting ? found : hold(found, now);
     }
 
-    private static boolean isOutlier(
-            Signal signal, long millis, List<HealthReport> others, int quorum) {
+    private static boolean isOutlier(Signal signal, long millis, Voters others) {
+        boolean stall = signal.type == Signal.Type.STALL;
         // A stall is confirmed while it grows, so that the confirmation adds no delay.
-        long early = signal.type == Signal.Type.STALL ? signal.type.confirmMillis : 0;
+        long early = stall ? signal.type.confirmMillis : 0;
         return millis >= signal.limitMillis - early
-                && others.stream()
-                                .mapToLong(other -> other.delays().getOrDefault(signal, 0L))
-                                .filter(theirs -> theirs * signal.type.factor <= millis)
+                && others.replacements(stall).stream()
+                                .map(other -> other.delays().get(signal))
+                                // A member that has not measured a signal yet is no evidence.
+                                .filter(
+                                        theirs ->
+                                                theirs != null
+                                                        && theirs * signal.type.factor <= millis)
                                 .count()
-                        >= quorum;
+                        >= others.quorum();
     }
 
     private Optional<Symptom> hold(Optional<Symptom> found, long now) {

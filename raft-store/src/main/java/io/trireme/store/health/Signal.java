@@ -2,6 +2,8 @@ package io.trireme.store.health;
 
 import io.trireme.store.health.Symptom.Kind;
 
+import java.util.Map;
+
 /**
  * A delay that each member measures and compares with the others'. If several are too long, the
  * first one names the cause. The names are part of the peer protocol.
@@ -23,6 +25,9 @@ public enum Signal {
     APPLY_LAG(Kind.APPLY, Type.STALL, 3_000, "committed entries have not been applied for %s"),
     /** The age of the oldest entry that only other members know to be committed. */
     REPLICATION_LAG(Kind.APPLY, Type.STALL, 4_000, "its Raft log is %s behind"),
+    /** The time for which the leader has had synced entries and has committed none. */
+    COMMIT_STALL(Kind.APPLY, Type.STALL, 5_000, "as the leader it has committed nothing for %s"),
+
     /** The time for which a new virtual thread has waited to run, as when disk reads block. */
     THREAD_STALL(Kind.CPU, Type.STALL, 10_000, "no request thread has started for %s");
 
@@ -54,6 +59,13 @@ public enum Signal {
         this.type = type;
         this.limitMillis = limitMillis;
         this.cause = cause;
+    }
+
+    /** Whether a member with these delays makes no progress, which is worse than being slow. */
+    static boolean isStalled(Map<Signal, Long> delays) {
+        return delays.entrySet().stream()
+                .filter(delay -> delay.getKey().type == Type.STALL)
+                .anyMatch(delay -> delay.getValue() >= delay.getKey().limitMillis);
     }
 
     Symptom symptom(long millis) {

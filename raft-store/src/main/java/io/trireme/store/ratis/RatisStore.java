@@ -350,7 +350,6 @@ public final class RatisStore implements Store {
     @Override
     public LeadershipOutcome moveLeadership(String member) {
         serving.require();
-
         return this.member.leadership().moveTo(member, config.timeouts().request());
     }
 

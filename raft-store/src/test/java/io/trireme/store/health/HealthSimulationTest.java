@@ -111,6 +111,7 @@ final class HealthSimulationTest {
                                 () -> member.diskStallFrom = Long.MAX_VALUE);
                     }
                     group.run(11_900);
+                    assertTrue(group.leader.health().stalled());
                     assertEquals(group.members.size(), group.leader.health().unhealthy().size());
 
                     group.run(2_000);
@@ -171,14 +172,18 @@ final class HealthSimulationTest {
     }
 
     @Test
-    void survivorOfExitedPeersIsHealthy() {
+    void memberWhosePeersRefuseConnectionsCountsAsCutOffOnlyAfterAWhile() {
         forSeeds(
                 group -> {
                     Member survivor = group.any();
                     group.others(survivor).forEach(other -> other.dead = true);
 
                     assertFalse(
-                            group.within(8_000, () -> !survivor.health().unhealthy().isEmpty()));
+                            group.within(29_000, () -> !survivor.health().unhealthy().isEmpty()));
+                    group.run(2_000);
+                    assertEquals(
+                            Symptom.Kind.NETWORK, survivor.health().findOwn().orElseThrow().kind());
+                    assertFalse(survivor.everYielded || survivor.health().stalled());
                 });
     }
 
@@ -192,6 +197,49 @@ final class HealthSimulationTest {
 
                     assertTrue(group.within(4_000, () -> !follower.result.excluded().isEmpty()));
                     assertTrue(group.within(7_000, () -> follower.result.excluded().isEmpty()));
+                });
+    }
+
+    @Test
+    void slowFollowersDoNotHideAStalledLeader() {
+        forSeeds(
+                group -> {
+                    Member stalled = group.leader;
+                    var slow = group.members.subList(1, 1 + group.members.size() / 2);
+                    slow.forEach(one -> one.syncMillis = 300);
+                    group.run(4_000);
+                    slow.forEach(one -> assertTrue(one.health().shouldYield()));
+
+                    stalled.diskStallFrom = group.now;
+                    group.run(2_750);
+
+                    for (Member other : group.others(stalled)) {
+                        assertEquals(Set.of(stalled.id), other.result.excluded());
+                        assertFalse(other.health().shouldYield());
+                    }
+                });
+    }
+
+    @Test
+    void leaderThatCommitsNothingIsReplaced() {
+        forSeeds(
+                group -> {
+                    Member hung = group.leader;
+                    hung.commitHangs = true;
+                    assertTrue(group.within(6_500, () -> !group.leader.equals(hung)));
+                    assertNoneYielded(group.others(hung));
+                });
+    }
+
+    @Test
+    void restartedPeersDoNotMakeADistantMemberAnOutlier() {
+        forSeeds(
+                group -> {
+                    group.latencyMillis = 120;
+                    group.run(15_000);
+                    group.others(group.leader).forEach(one -> one.model = new HealthModel(one.id));
+                    group.run(40_000);
+                    assertNoneYielded(group.members);
                 });
     }
 

@@ -23,7 +23,7 @@ final class SimulatedGroup {
     /** A member and its faults. */
     static final class Member {
         final String id;
-        final HealthModel model;
+        HealthModel model;
         final Set<String> probing = new TreeSet<>();
         HealthModel.Result result;
         long steppedAt;
@@ -33,6 +33,7 @@ final class SimulatedGroup {
         long syncMillis = 1;
         double loss;
         boolean applyHangs;
+        boolean commitHangs;
         boolean paused;
         boolean dead;
         boolean everYielded;
@@ -52,6 +53,7 @@ final class SimulatedGroup {
     final SplittableRandom random;
     Member leader;
     boolean elects = true;
+    long latencyMillis = 1;
 
     /** Whether the first member's calls to the second are lost. */
     BiPredicate<Member, Member> blocked = (_, _) -> false;
@@ -117,7 +119,7 @@ final class SimulatedGroup {
                         && !leader.paused
                         && !leader.dead
                         && !blocked.test(leader, member);
-        if (follows || member.equals(leader)) {
+        if (follows || (member.equals(leader) && !member.commitHangs)) {
             member.committed = follows ? leader.committed : now;
         }
         member.applied = member.applyHangs ? member.applied : member.committed;
@@ -133,6 +135,7 @@ final class SimulatedGroup {
                         ids,
                         Optional.of(leader.id),
                         follows,
+                        now,
                         member.committed,
                         member.applied,
                         delays);
@@ -178,7 +181,7 @@ final class SimulatedGroup {
     }
 
     private long delay(Member from, Member to) {
-        long millis = 1 + random.nextLong(5);
+        long millis = latencyMillis + random.nextLong(5);
         for (long wait = RETRANSMISSION; random.nextDouble() < from.loss + to.loss; wait *= 2) {
             millis += wait;
         }

@@ -2,7 +2,6 @@ package io.trireme.store.ratis;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.trireme.store.Bytes;
 import io.trireme.store.LeadershipOutcome;
@@ -45,8 +44,8 @@ final class HungApplyIT {
                                                                     .containsKey(sick));
                                 });
 
-                String successor = group.awaitLeader();
-                assertNotEquals(sick, successor);
+                String successor =
+                        await().atMost(LIMIT).until(group::awaitLeader, id -> !id.equals(sick));
                 assertEquals(Symptom.Kind.APPLY, healthy.health().unhealthy().get(sick).kind());
                 assertEquals(
                         new LeadershipOutcome.NotTaken(),

@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.trireme.store.health.RecentSamples;
 
+import java.util.OptionalLong;
+
 /** The progress of the thread that writes the Raft log. Readers never wait for the disk. */
 public final class LogProgress {
     /** Older syncs say nothing about the disk's present speed. */
@@ -12,6 +14,7 @@ public final class LogProgress {
     private static final int SYNCS = 5;
 
     private final RecentSamples syncs = new RecentSamples(SYNCS);
+    private long count;
     private boolean busy;
     private long taskNanos = System.nanoTime();
 
@@ -26,6 +29,7 @@ public final class LogProgress {
 
     /** A task may sync several times, and each sync is progress. */
     synchronized void synced(long nanos) {
+        count++;
         syncs.add(NANOSECONDS.toMillis(nanos));
         taskNanos = System.nanoTime();
     }
@@ -35,9 +39,11 @@ public final class LogProgress {
         return busy ? ageMillis() : 0;
     }
 
-    /** The median of the recent syncs. */
-    public synchronized long syncMillis() {
-        return ageMillis() > SAMPLE_MILLIS_MAX ? 0 : syncs.reachedBy(SYNCS / 2 + 1);
+    /** The median of the recent syncs; empty if there are too few. */
+    public synchronized OptionalLong findSyncMillis() {
+        return count < SYNCS || ageMillis() > SAMPLE_MILLIS_MAX
+                ? OptionalLong.empty()
+                : OptionalLong.of(syncs.reachedBy(SYNCS / 2 + 1));
     }
 
     private long ageMillis() {

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -147,17 +148,19 @@ public final class HealthMonitor implements AutoCloseable {
                         .filter(age -> age.compareTo(heartbeatAgeMax) < 0)
                         .isPresent();
         TermIndex applied = division.getStateMachine().getLastAppliedTermIndex();
+        Map<Signal, Long> delays = new EnumMap<>(Signal.class);
+        delays.put(Signal.DISK_STALL, log.stallMillis());
+        delays.put(Signal.THREAD_STALL, threadStallMillis());
+        log.findSyncMillis().ifPresent(millis -> delays.put(Signal.DISK_LATENCY, millis));
         return new Observation(
                 ids(GroupStatus.peers(members)),
                 ids(members.getAllPeers()),
                 leader,
                 inContact && leader.filter(id -> !id.equals(self)).isPresent(),
+                division.getRaftLog().getFlushIndex(),
                 division.getRaftLog().getLastCommittedIndex(),
                 applied == null ? -1 : applied.getIndex(),
-                Map.of(
-                        Signal.DISK_STALL, log.stallMillis(),
-                        Signal.DISK_LATENCY, log.syncMillis(),
-                        Signal.THREAD_STALL, threadStallMillis()));
+                delays);
     }
 
     private static Set<String> ids(Collection<RaftPeer> peers) {

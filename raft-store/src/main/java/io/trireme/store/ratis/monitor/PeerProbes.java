@@ -13,13 +13,17 @@ import org.apache.ratis.util.JavaUtils;
 
 import java.io.IOException;
 import java.net.NoRouteToHostException;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+
+import javax.net.ssl.SSLHandshakeException;
 
 /**
  * Exchanges health reports with the other members, one probe at a time for each. Probes have their
@@ -44,6 +48,8 @@ final class PeerProbes implements AutoCloseable {
     /** Guarded by itself. */
     private final HealthModel model;
 
+    private volatile long probedNanos = System.nanoTime();
+
     PeerProbes(StoreConfig config, PeerTls tls, HealthModel model) {
         this.config = config;
         this.client = new PeerClient(tls, PeerProtocol.messageBytesMax(config.limits()));
@@ -51,6 +57,7 @@ final class PeerProbes implements AutoCloseable {
     }
 
     void probe(String peer, String address) {
+        probedNanos = System.nanoTime();
         if (!inFlight.add(peer)) {
             return;
         }
@@ -92,7 +99,10 @@ final class PeerProbes implements AutoCloseable {
         return cause instanceof TimeoutException
                 || cause instanceof TimeoutIOException
                 || cause instanceof SocketTimeoutException
-                || cause instanceof NoRouteToHostException;
+                || cause instanceof NoRouteToHostException
+                || cause instanceof SSLHandshakeException
+                || (cause instanceof SocketException
+                        && String.valueOf(cause.getMessage()).contains("unreachable"));
     }
 
     HealthMessage respond(HealthMessage request) throws IOException {
@@ -105,9 +115,12 @@ final class PeerProbes implements AutoCloseable {
         return message();
     }
 
+    /** Without reports if the monitor has stopped, because they no longer age then. */
     private HealthMessage message() {
+        boolean current = System.nanoTime() - probedNanos < PROBE_LIMIT.toNanos();
         synchronized (model) {
-            return new HealthMessage(config.clusterId(), config.self(), model.reports());
+            return new HealthMessage(
+                    config.clusterId(), config.self(), current ? model.reports() : List.of());
         }
     }
 
