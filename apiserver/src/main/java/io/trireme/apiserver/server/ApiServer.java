@@ -140,7 +140,9 @@ public final class ApiServer implements AutoCloseable {
         this.failures = failures;
         this.gate =
                 new HealthGate(
-                        chain, failures, parts.metrics().counter("apiserver.unhealthy.rejections"));
+                        chain,
+                        failures,
+                        parts.metrics().counter("trireme_apiserver_unhealthy_rejections_total"));
     }
 
     /**
@@ -279,7 +281,7 @@ public final class ApiServer implements AutoCloseable {
 
     /** From now on, sends network clients away while this server is unhealthy. Call it once. */
     public void followHealth(Supplier<Health> health) {
-        gate.start(health, http::endWatches);
+        gate.start(health, () -> http.endWatches(HealthGate::isWatch));
     }
 
     /** The listen address, with the bound port. */

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Moves network clients away from an unhealthy server: it ends their watches, rejects their API
@@ -26,6 +27,8 @@ import java.util.function.Supplier;
 final class HealthGate implements RequestHandler, AutoCloseable {
     /** A client may come back to this server with a new watch. */
     private static final Duration END_WATCHES_EVERY = Duration.ofSeconds(10);
+
+    private static final Pattern WATCH_PATH = Pattern.compile("/(api|apis/[^/]+)/[^/]+/watch/");
 
     private final RequestHandler api;
     private final StatusReplies failures;
@@ -59,6 +62,13 @@ final class HealthGate implements RequestHandler, AutoCloseable {
             endWatchesNanos = now + END_WATCHES_EVERY.toNanos();
             endWatches.run();
         }
+    }
+
+    /** Other streams, such as logs, exec and the console's, do not depend on the store. */
+    static boolean isWatch(ApiRequest request) {
+        return request.path().startsWith("/api")
+                && (request.query().flag("watch")
+                        || WATCH_PATH.matcher(request.path()).lookingAt());
     }
 
     /** A server that is cut off cannot know whether the others have a quorum. */

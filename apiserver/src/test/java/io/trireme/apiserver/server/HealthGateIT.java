@@ -89,6 +89,20 @@ final class HealthGateIT {
     }
 
     @Test
+    void otherStreamsStayOpen() throws Exception {
+        var closed = new CountDownLatch(1);
+        try (var client = fixture.client(Version.HTTP_1_1);
+                var _ = stream(client, PODS, closed);
+                var watch = watch(client)) {
+            report("s1", Symptom.Kind.DISK, true);
+
+            assertEquals(-1, watch.read());
+            assertEquals(200, get(client, "/livez").statusCode());
+            assertEquals(1, closed.getCount());
+        }
+    }
+
+    @Test
     void readyzCountsUnhealthyPeers() throws Exception {
         try (var client = fixture.client(Version.HTTP_1_1)) {
             report("s2", Symptom.Kind.NETWORK, false);
@@ -113,17 +127,21 @@ final class HealthGateIT {
     }
 
     private InputStream watch(HttpClient client) throws Exception {
+        return stream(client, PODS + "?watch=true", new CountDownLatch(1));
+    }
+
+    private InputStream stream(HttpClient client, String path, CountDownLatch closed)
+            throws Exception {
         fixture.objects.podsReply =
                 new ApiReply.Streaming(
                         200,
                         HttpHeaders.EMPTY,
                         sink -> {
-                            var closed = new CountDownLatch(1);
                             sink.onClose(closed::countDown);
                             sink.flush();
                             closed.await();
                         });
-        var request = fixture.request(PODS + "?watch=true", "admin-token").build();
+        var request = fixture.request(path, "admin-token").build();
         var response = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
         assertEquals(200, response.statusCode());
         return response.body();

@@ -215,7 +215,8 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         running = reply;
-        boolean started = server.exchanges().start(reply, () -> answer(ctx, request, whole, reply));
+        boolean started =
+                server.exchanges().start(request, reply, () -> answer(ctx, request, whole, reply));
         if (!started) {
             closing = true;
             running = null;

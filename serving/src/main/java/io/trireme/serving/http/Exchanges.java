@@ -1,24 +1,27 @@
 package io.trireme.serving.http;
 
+import io.trireme.apiserver.ApiRequest;
+
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** The exchanges that run now, each on its virtual thread; any thread may use this. */
 final class Exchanges {
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("request-", 0).factory());
-    private final Set<ReplyChannel> running = ConcurrentHashMap.newKeySet();
+    private final Map<ReplyChannel, ApiRequest> running = new ConcurrentHashMap<>();
     private volatile boolean draining;
 
     /** Starts one, unless the server has stopped. */
-    boolean start(ReplyChannel reply, Runnable exchange) {
-        running.add(reply);
+    boolean start(ApiRequest request, ReplyChannel reply, Runnable exchange) {
+        running.put(reply, request);
         try {
             threads.execute(exchange);
         } catch (RejectedExecutionException _) {
@@ -51,11 +54,15 @@ final class Exchanges {
     /** From now on replies that wait for events end. */
     void drain() {
         draining = true;
-        List.copyOf(running).forEach(ReplyChannel::drain);
+        List.copyOf(running.keySet()).forEach(ReplyChannel::drain);
     }
 
-    void endWatches() {
-        running.forEach(ReplyChannel::endWatch);
+    void endWatches(Predicate<ApiRequest> isWatch) {
+        for (var exchange : running.entrySet()) {
+            if (isWatch.test(exchange.getValue())) {
+                exchange.getKey().endWatch();
+            }
+        }
     }
 
     /** Waits until no exchange runs, at most so long. */

@@ -22,6 +22,7 @@ import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.http.HttpServerConfig;
 import io.trireme.apiserver.http.ServerStartException;
 
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /** Listens, speaks TLS with HTTP/2 or HTTP/1.1, and hands requests to one handler. */
 public final class HttpServer implements AutoCloseable {
@@ -240,9 +242,9 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    /** Ends the responses that wait for events, and makes their clients reconnect. */
-    public void endWatches() {
-        parts.exchanges().endWatches();
+    /** Ends the open responses to the matching requests, and makes their clients reconnect. */
+    public void endWatches(Predicate<ApiRequest> isWatch) {
+        parts.exchanges().endWatches(isWatch);
     }
 
     /**
