@@ -13,7 +13,6 @@ import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.cluster.SharedCluster;
 import io.trireme.chaos.history.Workload;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -35,7 +34,6 @@ final class LeaderLossChaosIT {
     private static final String CONTROLLERS = "controller-manager";
 
     @Test
-    @Tag("chaos")
     void nothingIsLostAndRolloutsFinishWhenTheRaftLeaderIsKilled(RunningCluster cluster)
             throws Exception {
         killDuringRollout(cluster, "raft", ClusterState::raftLeader);

@@ -25,7 +25,6 @@ import java.util.List;
  * all that was ever acknowledged, as soon as the others are back.
  */
 @ExtendWith(SharedCluster.class)
-@Tag("chaos")
 final class QuorumLossChaosIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -46,6 +45,7 @@ final class QuorumLossChaosIT {
     }
 
     @Test
+    @Tag("chaos")
     void leaderRefusesWritesWhileBothFollowersAreStopped() throws Exception {
         String leader = whole().raftLeader().orElseThrow();
         loseAllBut(leader, Loss.STOPPED, "quorum-stopped");

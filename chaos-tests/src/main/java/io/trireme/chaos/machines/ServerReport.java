@@ -30,13 +30,22 @@ public final class ServerReport implements AutoCloseable {
 
     /** All fsyncs of its Raft log since its start. */
     public LogSyncs logSyncs() throws InterruptedException {
-        return LogSyncs.parse(new String(get("/metrics").body(), UTF_8));
+        return LogSyncs.parse(text("/metrics"));
     }
 
     /** The body of its response to a linearizable read if that fails, and otherwise empty. */
     public String rejection() throws InterruptedException {
         var response = transport.call(ApiCall.get("/api/v1/namespaces"));
         return response.success() ? "" : new String(response.body(), UTF_8);
+    }
+
+    /** The body of a successful response. */
+    public String text(String path) throws InterruptedException {
+        return new String(get(path).body(), UTF_8);
+    }
+
+    public ApiResponse call(ApiCall call) throws InterruptedException {
+        return transport.call(call);
     }
 
     private ApiResponse get(String path) throws InterruptedException {

@@ -9,12 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.chaos.cluster.ClusterState;
 import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.cluster.TriremeScript;
+import io.trireme.chaos.machines.FsyncDelay;
+import io.trireme.chaos.machines.Preload;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -44,8 +49,10 @@ final class ServiceContinuityIT {
 
     @Test
     void rollingUpdateLosesNoRequest() throws Exception {
-        var load = SteadyLoad.start(namespace, NODE);
-        List<String> old = replicas();
+        update(SteadyLoad.start(namespace, NODE), replicas());
+    }
+
+    private void update(SteadyLoad load, List<String> old) throws Exception {
 
         namespace.kubectl("rollout", "restart", "deployment/web");
         namespace.kubectl("rollout", "status", "deployment/web");
@@ -73,6 +80,38 @@ final class ServiceContinuityIT {
         cluster.restart();
 
         load.requireNoLoss();
+    }
+
+    @Test
+    @Tag("chaos")
+    void rollingUpdateCompletesWhileTheRaftLeadersDiskIsStalled(@TempDir Path directory)
+            throws Exception {
+        String leader = cluster.servers().getFirst();
+        var disk = FsyncDelay.make(directory);
+        var script =
+                new TriremeScript(
+                        TriremeScript.require().script(),
+                        Preload.environment(List.of(disk.preload())));
+        cluster.stop(leader);
+        cluster.with(script).restart();
+        cluster.trireme("store move-leader", leader, "--timeout=1m").requireSuccess();
+
+        var load = SteadyLoad.start(namespace, NODE);
+        List<String> old = replicas();
+
+        disk.set(Duration.ofHours(1));
+        try {
+            // A request that the stalled server has accepted may fail.
+            cluster.awaitStatus(state -> !state.server(leader).ready(), TestNamespace.LIMIT);
+            update(load, old);
+
+            var status = cluster.trireme("status");
+            assertEquals(1, status.exit());
+            assertTrue(status.out().contains(leader + ": no disk sync has finished"), status.out());
+        } finally {
+            disk.set(Duration.ZERO);
+        }
+        cluster.awaitStatus(ClusterState::whole, TestNamespace.LIMIT);
     }
 
     @Test
