@@ -34,7 +34,7 @@ public record Measurement(String name, String unit, double goal, List<Double> va
     }
 
     /** A goal is met when no value misses it. */
-    boolean met() {
+    public boolean met() {
         return max() < goal;
     }
 

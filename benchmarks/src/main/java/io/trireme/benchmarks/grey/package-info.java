@@ -1,0 +1,2 @@
+/** Measures what clients see when one of three servers half fails. */
+package io.trireme.benchmarks.grey;
