@@ -1,11 +1,31 @@
 # shellcheck shell=bash
-# Installs missing programs with apt-get when run as root, and otherwise names them. Sourced.
+# Installs missing programs with apt-get, through sudo where needed, and otherwise names them. Sourced.
+
+as_root() {
+  if [ "$(id -u)" = 0 ]; then "$@"; return; fi
+  command -v sudo >/dev/null || return 1
+  echo "trireme: running: sudo $*" >&2
+  sudo "$@"
+}
 
 apt_updated=
 install_package() {
-  [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null || return 1
-  if [ -z "$apt_updated" ]; then apt-get update -qq && apt_updated=1; fi
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+  command -v apt-get >/dev/null || return 1
+  if [ -z "$apt_updated" ]; then as_root apt-get update -qq && apt_updated=1; fi
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+}
+
+# The JDK comes first, so that Maven's package does not bring an older one along.
+need_build_programs() {
+  local package
+  if ! find_jdk >/dev/null; then
+    echo "trireme: no JDK 25 found; trying to install one" >&2
+    for package in openjdk-25-jdk-headless temurin-25-jdk; do
+      if install_package "$package"; then echo "trireme: installed $package" >&2 && break; fi
+    done
+  fi
+  require_jdk
+  need mvn "it builds Trireme" maven
 }
 
 # need PROGRAM "what for" PACKAGE...: the first package that is available is installed
@@ -27,13 +47,13 @@ need() {
 need_stopped() (
   if command -v "$1" >/dev/null; then return 0; fi
   policy=/usr/sbin/policy-rc.d
-  if [ "$(id -u)" = 0 ] && [ ! -e "$policy" ]; then
-    trap 'rm -f "$policy"' EXIT
-    printf '#!/bin/sh\nexit 101\n' >"$policy"
-    chmod +x "$policy"
+  if command -v apt-get >/dev/null && [ ! -e "$policy" ] &&
+    printf '#!/bin/sh\nexit 101\n' | as_root tee "$policy" >/dev/null; then
+    trap 'as_root rm -f "$policy"' EXIT
+    as_root chmod +x "$policy"
   fi
   need "$1" "$2" "$1"
-  if [ -d /run/systemd/system ]; then systemctl disable --quiet "$1"; fi
+  if [ -d /run/systemd/system ]; then as_root systemctl disable --quiet "$1"; fi
 )
 
 # For what is not a program on the PATH.
@@ -50,14 +70,14 @@ need_without_service() {
   shift 2
   if command -v "$program" >/dev/null; then return 0; fi
   echo "trireme: $program is missing ($purpose); trying to take it from its package" >&2
-  if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
-    if [ -z "$apt_updated" ]; then apt-get update -qq && apt_updated=1; fi
+  if command -v apt-get >/dev/null; then
+    if [ -z "$apt_updated" ]; then as_root apt-get update -qq && apt_updated=1; fi
     download=$(mktemp -d)
     # apt downloads as a user of its own.
-    chown _apt "$download" || true
+    [ "$(id -u)" != 0 ] || chown _apt "$download" || true
     for package in "$@"; do
       if (cd "$download" && apt-get download -qq "$package" && dpkg-deb --extract "$package"_*.deb . &&
-        install -m 755 "usr/bin/$program" /usr/local/bin/); then break; fi
+        as_root install -m 755 "usr/bin/$program" /usr/local/bin/); then break; fi
     done
     rm -rf "$download"
   fi

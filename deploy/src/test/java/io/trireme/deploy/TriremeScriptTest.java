@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /** The trireme script in a fresh clone, where nothing is built and nothing may be unasked. */
@@ -99,6 +100,30 @@ final class TriremeScriptTest {
         try (var left = Files.list(clone.resolve("deploy/target"))) {
             assertEquals(List.of("dist"), left.map(file -> file.getFileName().toString()).toList());
         }
+    }
+
+    @Test
+    void aUserWithoutAJdkGetsOneThroughSudo() throws Exception {
+        fakeMaven(1);
+        Path installed = clone.resolve("installed");
+        program("id", "echo 1000");
+        program("sudo", "exec \"$@\"");
+        program("apt-get", "[ $1 != install ] || echo \"$@\" >'%s'".formatted(installed));
+        Files.writeString(
+                clone.resolve("build/jdk.sh"),
+                "is_jdk25() { [ -e '%s' ]; }\n".formatted(installed),
+                StandardOpenOption.APPEND);
+
+        String output = run("up").output();
+
+        assertTrue(Files.readString(installed).endsWith(" openjdk-25-jdk-headless\n"), output);
+        assertTrue(output.contains("trireme: running: sudo apt-get update"), output);
+        assertTrue(output.contains("trireme: building"), output);
+    }
+
+    private void program(String name, String script) throws IOException {
+        Path file = Files.writeString(clone.resolve("bin/" + name), "#!/bin/sh\n" + script + "\n");
+        assertTrue(file.toFile().setExecutable(true));
     }
 
     @Test
