@@ -22,25 +22,25 @@ kubectl -n shop rollout status deployment/web --timeout=120s
 kubectl -n shop get configmap/settings secret/password service/web deployment/web cronjob/report pvc/data \
   role/reader widget/one --show-managed-fields -o json >objects.json
 for _ in 1 2 3 4 5; do trireme status -o json >status.json && break; done
-for path in status leaders members; do kubectl get --raw "/trireme/v1/$path" >"v1-$path.json"; done
+for path in status leaders members cluster; do kubectl get --raw "/trireme/v1/$path" >"v1-$path.json"; done
 # Ratis puts the ids of the member and its group into its metric names.
 kubectl get --raw /metrics | awk '$2 == "TYPE" && $3 !~ /^ratis_/ { print $3 }' | LC_ALL=C sort -u >metrics.txt
 
-# A backup has format 2 once the store has users. Each .keys file is the content of its backup.
+# Each .keys file is the content of its backup.
 backup() {
   local revision
   revision=$(trireme store backup "$PWD/$1" | awk '$1 == "revision" { last = $2 } END { print last }')
   etcdctl get '' --prefix --rev "$revision" -w json >"$1.keys"
 }
-backup format-1.backup
 etcdctl user add reader:example
-backup format-2.backup
+backup format-3.backup
 
 # After a kill, the last writes are only in the Raft log.
 kill -9 "$(cut -d' ' -f1 "$work/run/server-1.pid")"
 sleep 1
 data=$(sed -n 's/^data-dir: *//p' "$work"/server-1/server.yaml | tr -d "\"'")
 rm -r "$data/native"
-cp "$work"/server-1/server.yaml .
-jar --create --no-manifest --file stored.zip ./*.backup ./*.keys objects.json server.yaml -C "${data%/*}" "${data##*/}"
-rm ./*.backup ./*.keys objects.json server.yaml
+# These keys protect nothing but the example objects.
+cp "$work"/server-1/server.yaml "$work"/pki/{encryption,recovery}.key .
+jar --create --no-manifest --file stored.zip ./*.backup* ./*.key objects.json server.yaml -C "${data%/*}" "${data##*/}"
+rm ./*.backup* ./*.key objects.json server.yaml

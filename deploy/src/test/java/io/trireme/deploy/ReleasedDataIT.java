@@ -1,7 +1,5 @@
 package io.trireme.deploy;
 
-import static io.trireme.deploy.ReleasedSurfaceTest.RELEASE;
-
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,11 +12,10 @@ import io.trireme.store.Bytes;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -33,6 +30,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -41,7 +39,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.zip.ZipInputStream;
 
-/** The release's data opens whole, and a server on it reports the released fields and metrics. */
+/** Each release's data opens whole, and a server on it reports the released fields and metrics. */
 final class ReleasedDataIT {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -49,9 +47,8 @@ final class ReleasedDataIT {
     @TempDir private Path stored;
     @TempDir private Path directory;
 
-    @BeforeEach
-    void unpack() throws IOException {
-        try (var zip = new ZipInputStream(Files.newInputStream(RELEASE.resolve("stored.zip")))) {
+    private void unpack(Released release) throws IOException {
+        try (var zip = new ZipInputStream(Files.newInputStream(release.file("stored.zip")))) {
             for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path target = stored.resolve(entry.getName());
                 Files.createDirectories(entry.isDirectory() ? target : target.getParent());
@@ -63,23 +60,29 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"format-1.backup", "format-2.backup"})
-    void backupIsRestoredWithEveryKey(String name) throws IOException {
+    @CsvSource({"FIRST,format-1.backup", "FIRST,format-2.backup", "SECOND,format-3.backup"})
+    void backupIsRestoredWithEveryKey(Released release, String name) throws IOException {
+        unpack(release);
         JsonNode keys = JSON.readTree(stored.resolve(name + ".keys")).get("kvs");
         Path cluster = directory.resolve("cluster");
         var command = new CommandRun();
 
-        int code =
-                command.run(
-                        "store",
-                        "restore",
-                        stored.resolve(name).toString(),
-                        "--dir=" + cluster,
-                        "--servers=1",
-                        "--nodes=0",
-                        "--port=0",
-                        "-o",
-                        "json");
+        var arguments =
+                new ArrayList<>(
+                        List.of(
+                                "store",
+                                "restore",
+                                stored.resolve(name).toString(),
+                                "--dir=" + cluster,
+                                "--servers=1",
+                                "--nodes=0",
+                                "--port=0",
+                                "-o",
+                                "json"));
+        if (release != Released.FIRST) {
+            arguments.add("--recovery-key=" + stored.resolve("recovery.key"));
+        }
+        int code = command.run(arguments.toArray(String[]::new));
 
         assertEquals(0, code, command.err::toString);
         assertEquals(keys.size(), JSON.readTree(command.out.toString()).at("/backup/keys").asInt());
@@ -103,8 +106,11 @@ final class ReleasedDataIT {
         return Bytes.wrap(Base64.getDecoder().decode(key.path(field).asString("")));
     }
 
-    @Test
-    void serverOnTheDataDirectoryServesItsObjectsAndTheReleasedFields() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void serverOnTheDataDirectoryServesItsObjectsAndTheReleasedFields(Released release)
+            throws Exception {
+        unpack(release);
         var released = Settings.load(stored.resolve("server.yaml"), List.of());
         var cluster = LocalCluster.forThisProcess(directory, 1);
         var config =
@@ -113,6 +119,11 @@ final class ReleasedDataIT {
                         "--cluster-id=" + released.requireText("cluster-id"),
                         "--data-dir="
                                 + stored.resolve(released.requirePath("data-dir").getFileName()));
+        if (release != Released.FIRST) {
+            Files.write(
+                    config.pkiDir().resolve("encryption.key"),
+                    Files.readAllBytes(stored.resolve("encryption.key")));
+        }
         cluster.processes().register("server-1", ProcessHandle.current());
         var admin = cluster.admin();
         var tls = TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
@@ -134,12 +145,14 @@ final class ReleasedDataIT {
                     assertEquals(object.at(part), served.at(part), path(object) + part);
                 }
             }
-            await().atMost(LIMIT).untilAsserted(() -> assertReports(api));
-            assertMetricsApiWaitsForTheUpgrade(api);
+            await().atMost(LIMIT).untilAsserted(() -> assertReports(release, api));
+            if (release == Released.FIRST) {
+                assertMetricsApiWaitsForTheUpgrade(api);
+            }
         }
     }
 
-    /** Servers of the release would respond with 404 to an API that this one advertises. */
+    /** Servers of 0.1.0 would respond with 404 to an API that this one advertises. */
     private static void assertMetricsApiWaitsForTheUpgrade(Api api) throws Exception {
         // The metrics server starts before the controllers.
         await().atMost(LIMIT)
@@ -153,15 +166,19 @@ final class ReleasedDataIT {
         await().atMost(LIMIT).until(() -> api.get("/apis").contains("metrics.k8s.io"));
     }
 
-    private void assertReports(Api api) throws Exception {
-        for (String route : List.of("status", "leaders", "members")) {
-            assertFieldsKept("v1-" + route + ".json", api.get("/trireme/v1/" + route));
+    private void assertReports(Released release, Api api) throws Exception {
+        for (String route :
+                release == Released.FIRST
+                        ? List.of("status", "leaders", "members")
+                        : List.of("status", "leaders", "members", "cluster")) {
+            assertFieldsKept(
+                    release.file("v1-" + route + ".json"), api.get("/trireme/v1/" + route));
         }
         var status = new CommandRun();
         assertEquals(
                 0, status.run("status", "-o", "json", "--dir=" + directory), status.out::toString);
-        assertFieldsKept("status.json", status.out.toString());
-        ReleasedSurfaceTest.assertKept(
+        assertFieldsKept(release.file("status.json"), status.out.toString());
+        release.assertKept(
                 "metrics.txt",
                 api.get("/metrics")
                         .lines()
@@ -180,8 +197,8 @@ final class ReleasedDataIT {
                         object.at("/metadata/name").asString());
     }
 
-    private static void assertFieldsKept(String file, String current) {
-        Set<String> missing = fields("", JSON.readTree(RELEASE.resolve(file)));
+    private static void assertFieldsKept(Path file, String current) {
+        Set<String> missing = fields("", JSON.readTree(file));
         missing.removeAll(fields("", JSON.readTree(current)));
         assertTrue(missing.isEmpty(), () -> "released in " + file + " but missing: " + missing);
     }

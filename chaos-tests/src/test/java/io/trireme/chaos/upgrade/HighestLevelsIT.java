@@ -48,7 +48,7 @@ final class HighestLevelsIT {
         String out =
                 run(
                         Path.of("target", "chaos-upgrade"),
-                        "--upgrade-from=" + Release.require().script());
+                        "--upgrade-from=" + Release.FIRST.require().script());
 
         assertTrue(out.contains("the cluster version rose from 1 to "), out);
     }

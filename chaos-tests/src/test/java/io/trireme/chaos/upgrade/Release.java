@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A build of the first release. */
-final class Release {
-    private static final String COMMIT = "fef58ccf";
+/** The builds of earlier releases. */
+enum Release {
+    FIRST("fef58ccf", ""),
+    SECOND("9a562a6d", "2");
+
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(30);
     private static final String BUILD =
             """
@@ -22,21 +24,28 @@ final class Release {
             env -u TRIREME_NO_BUILD "$2/trireme" build
             """;
 
-    private Release() {}
+    private final String commit;
+    private final String suffix;
+
+    Release(String commit, String suffix) {
+        this.commit = commit;
+        this.suffix = suffix;
+    }
 
     /**
      * The built checkout that {@code -Dtrireme.release} or {@code TRIREME_RELEASE} names, or else
-     * one that is built from git history and kept in {@code target/}.
+     * one that is built from git history and kept in {@code target/}. For the second release, both
+     * names end with 2.
      */
-    static TriremeScript require() throws IOException, InterruptedException {
+    TriremeScript require() throws IOException, InterruptedException {
         Optional<String> named =
-                Optional.ofNullable(System.getProperty("trireme.release"))
-                        .or(() -> Optional.ofNullable(System.getenv("TRIREME_RELEASE")));
+                Optional.ofNullable(System.getProperty("trireme.release" + suffix))
+                        .or(() -> Optional.ofNullable(System.getenv("TRIREME_RELEASE" + suffix)));
         if (named.isPresent()) {
             return new TriremeScript(Path.of(named.get(), "trireme").toAbsolutePath());
         }
         Path repository = TriremeScript.require().script().getParent();
-        Path checkout = repository.resolve("target/release-" + COMMIT);
+        Path checkout = repository.resolve("target/release-" + commit);
         if (Files.notExists(checkout.resolve("deploy/target/dist/.built"))) {
             var command =
                     List.of(
@@ -48,7 +57,7 @@ final class Release {
                             "build-release",
                             repository.toString(),
                             checkout.toString(),
-                            COMMIT);
+                            commit);
             try (var build = RunningCommand.start(command, Map.of(), "")) {
                 build.await(BUILD_LIMIT).requireSuccess();
             }

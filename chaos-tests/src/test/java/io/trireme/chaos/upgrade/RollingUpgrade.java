@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Three servers of the first release, and the steps of an operator who upgrades them.
+ * Three servers of an earlier release, and the steps of an operator who upgrades them.
  *
  * @param cluster with this build's commands
  * @param old the same cluster with the commands of the release, which its balancer and nodes run
@@ -28,14 +28,14 @@ record RollingUpgrade(RunningCluster cluster, RunningCluster old, TriremeScript 
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    static RollingUpgrade start() throws IOException, InterruptedException {
-        TriremeScript release = Release.require();
+    static RollingUpgrade start(Release from) throws IOException, InterruptedException {
+        TriremeScript release = from.require();
         var root = Files.createTempDirectory("trireme-upgrade-");
         var old = RunningCluster.up(release, root, 3, 2, "hollow");
         return new RollingUpgrade(old.with(TriremeScript.require()), old, release);
     }
 
-    /** Upgrades every server; the cluster version stays at 1. */
+    /** Upgrades every server; the cluster version stays. */
     void upgradeAll() throws IOException, InterruptedException {
         for (String server : cluster.servers()) {
             upgrade(server);

@@ -12,8 +12,9 @@ import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.history.Workload;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Upgrades a loaded cluster of the first release, and rolls one server back on the way. */
+/** Upgrades a loaded cluster of each release, and rolls one server back on the way. */
 @Tag("upgrade")
 final class RollingUpgradeIT {
     private static final String NAMESPACE = "upgrade";
@@ -29,20 +30,23 @@ final class RollingUpgradeIT {
     private static final int WRITES_MIN = 100;
     private static final int EXIT_DATA = 70;
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
-    void noWriteIsLostAndNoPodIsReplaced() throws Exception {
-        try (var upgrade = RollingUpgrade.start()) {
+    void noWriteIsLostAndNoPodIsReplaced(Release from) throws Exception {
+        try (var upgrade = RollingUpgrade.start(from)) {
             try {
-                upgradeUnderLoad(upgrade);
-                assertTheReleaseIsRejected(upgrade);
+                upgradeUnderLoad(upgrade, from == Release.FIRST ? 1 : 2);
+                if (from == Release.FIRST) {
+                    assertTheReleaseIsRejected(upgrade);
+                }
             } finally {
-                upgrade.cluster().copyLogs(Path.of("target", "upgrade-logs"));
+                upgrade.cluster().copyLogs(Path.of("target", "upgrade-logs", from.name()));
             }
         }
     }
 
-    private static void upgradeUnderLoad(RollingUpgrade upgrade) throws Exception {
+    private static void upgradeUnderLoad(RollingUpgrade upgrade, int oldVersion) throws Exception {
         RunningCluster cluster = upgrade.cluster();
         Kubectl kubectl = deploy(cluster);
         String pods = pods(kubectl);
@@ -50,11 +54,13 @@ final class RollingUpgradeIT {
         try (var workload = Workload.start(cluster.endpoints(), NAMESPACE, "upgrade")) {
             long begun = System.nanoTime();
             upgrade.upgradeAll();
-            assertEquals(List.of(1, 2, 2, 2), upgrade.versions());
+            assertEquals(List.of(oldVersion, 2, 2, 2), upgrade.versions());
 
             upgrade.rollBack("server-1");
-            assertEquals(List.of(1, 1, 2, 2), upgrade.versions());
-            assertFails(1, "upgrade these servers first: server-1", upgrade.finish());
+            assertEquals(List.of(oldVersion, oldVersion, 2, 2), upgrade.versions());
+            if (oldVersion < 2) {
+                assertFails(1, "upgrade these servers first: server-1", upgrade.finish());
+            }
 
             upgrade.upgrade("server-1");
             upgrade.finish().requireSuccess();

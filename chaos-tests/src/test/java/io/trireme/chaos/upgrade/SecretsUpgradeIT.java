@@ -37,7 +37,7 @@ final class SecretsUpgradeIT {
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void canaryIsInNoFileAfterTheMigrationAndARotation() throws Exception {
-        try (var upgrade = RollingUpgrade.start()) {
+        try (var upgrade = RollingUpgrade.start(Release.FIRST)) {
             RunningCluster cluster = upgrade.cluster();
             try {
                 migrate(upgrade);
