@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.trireme</groupId>
     <artifactId>trireme</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>api-machinery</artifactId>
   <description>The Kubernetes resource model: names, selectors, quantities, schemas, patches, codecs</description>
@@ -22,6 +22,10 @@
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource><directory>src/main/filtered</directory><filtering>true</filtering></resource>
+    </resources>
     <plugins>
       <plugin>
         <!-- Finds the recorded answers of a real Kubernetes, for the tests of other modules, too. -->

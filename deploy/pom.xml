@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.trireme</groupId>
     <artifactId>trireme</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>deploy</artifactId>
   <description>The trireme command, wiring of all roles, PKI, deployment files</description>
@@ -70,6 +70,18 @@
                 <property name="git.commit" value=""/>
                 <mkdir dir="${project.build.outputDirectory}/io/trireme/deploy"/>
                 <echo file="${project.build.outputDirectory}/io/trireme/deploy/clone-commit.txt" message="${git.commit}"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The class path is all of that directory, so the jars of another version must go. -->
+            <id>remove-other-version</id><phase>prepare-package</phase><goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <available property="same.version" file="${dist}/lib/${project.build.finalName}.jar"/>
+                <delete>
+                  <fileset dir="${dist}/lib" erroronmissingdir="false"><exclude name="*" if="same.version"/></fileset>
+                </delete>
               </target>
             </configuration>
           </execution>

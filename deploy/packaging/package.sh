@@ -42,7 +42,7 @@ lay_out() {
   done
   linked=$(runtime)
   cp -a "$linked" "$tree/runtime"
-  install -m 644 "$root/LICENSE" "$root/README.md" "$tree/"
+  install -m 644 "$root/LICENSE" "$root"/{README,CHANGELOG,NOTICE,SECURITY}.md "$tree/"
   install -m 644 "$root"/deploy/three-nodes/*.{service,timer} "$tree/share/systemd/"
   install -m 644 "$root"/deploy/{three-nodes,examples}/*.yaml "$root"/deploy/three-nodes/*.json "$tree/share/examples/"
   install -m 755 "$root/deploy/examples/outside-client.sh" "$tree/share/examples/"
@@ -84,6 +84,7 @@ write_deb() {
   install -D -m 644 "$share/completion/trireme.bash" "$deb/usr/share/bash-completion/completions/trireme"
   install -D -m 644 "$share/completion/_trireme" "$deb/usr/share/zsh/vendor-completions/_trireme"
   install -D -m 644 "$root/LICENSE" "$deb/usr/share/doc/trireme/copyright"
+  install -m 644 "$root"/{CHANGELOG,NOTICE}.md "$deb/usr/share/doc/trireme/"
   gzip -9n <"$share/man/man1/trireme.1" >"$deb/usr/share/man/man1/trireme.1.gz"
   install -m 755 "$here"/debian/{preinst,postinst,prerm,postrm} "$deb/DEBIAN/"
   sed -e "s/@VERSION@/$release/" -e "s/@ARCHITECTURE@/$architecture/" \

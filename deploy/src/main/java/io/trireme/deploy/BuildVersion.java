@@ -1,5 +1,7 @@
 package io.trireme.deploy;
 
+import io.trireme.api.TriremeRelease;
+
 import picocli.CommandLine.IVersionProvider;
 
 import java.io.IOException;
@@ -8,7 +10,6 @@ import java.util.List;
 
 /** The output of {@code --version}: the release and the commit that was built. */
 final class BuildVersion implements IVersionProvider {
-    static final String RELEASE = "0.1.0";
 
     /** Maven writes the first file in a clone, and {@code git archive} fills in the second. */
     private static final List<String> COMMIT_FILES =
@@ -19,7 +20,7 @@ final class BuildVersion implements IVersionProvider {
     @Override
     public String[] getVersion() throws IOException {
         return new String[] {
-            "trireme " + RELEASE + " (Kubernetes API v1.36)", "commit " + commit()
+            "trireme " + TriremeRelease.VERSION + " (Kubernetes API v1.36)", "commit " + commit()
         };
     }
 

@@ -1,5 +1,6 @@
 package io.trireme.deploy;
 
+import io.trireme.api.TriremeRelease;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.schema.SchemaCatalog;
 import io.trireme.api.text.TextFiles;
@@ -166,7 +167,7 @@ public final class ControlPlane implements AutoCloseable {
                 new MonitoringRoutes(
                         config.apiAdvertise(), store.members(), resources.reader(), kubelets);
         var report =
-                new OwnReport(config, BuildVersion.RELEASE, store, certificates, backups, health);
+                new OwnReport(config, TriremeRelease.VERSION, store, certificates, backups, health);
         var monitor =
                 parts.add(
                         new ClusterMonitor(

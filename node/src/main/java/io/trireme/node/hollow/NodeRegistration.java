@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.NodeConditionBuilder;
 import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.NodeStatusBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.trireme.api.TriremeRelease;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -18,7 +19,6 @@ import java.util.TreeMap;
 /** What a hollow node says of itself. Pure. */
 final class NodeRegistration {
     static final String HOST_ADDRESS = "127.0.0.1";
-    private static final String VERSION = "0.1.0";
 
     /** Sorted, as the API requires. */
     private static final List<String> DECLARED_FEATURES =
@@ -97,8 +97,8 @@ final class NodeRegistration {
                 .withOperatingSystem("linux")
                 .withOsImage("hollow (runs no containers)")
                 .withKernelVersion("hollow")
-                .withContainerRuntimeVersion("hollow://" + VERSION)
-                .withKubeletVersion("v1.36.2-trireme." + VERSION)
+                .withContainerRuntimeVersion("hollow://" + TriremeRelease.VERSION)
+                .withKubeletVersion("v1.36.2-trireme." + TriremeRelease.VERSION)
                 .withKubeProxyVersion("")
                 .withMachineID(config.name())
                 .withSystemUUID(config.name())
