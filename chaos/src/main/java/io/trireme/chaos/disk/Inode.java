@@ -1,0 +1,40 @@
+package io.trireme.chaos.disk;
+
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** A file or a directory. Its mode is durable at once, and it has no owner or times. */
+final class Inode {
+    static final int TYPE_MASK = 0170000;
+    static final int DIRECTORY = 0040000;
+
+    final FileContent content = new FileContent();
+    final NavigableMap<String, Inode> entries = new TreeMap<>();
+    final NavigableMap<String, Inode> syncedEntries = new TreeMap<>();
+    int mode;
+    int links;
+
+    /** The name that it was last given. The root has no parent. */
+    private Inode parent;
+
+    private String name = "";
+
+    Inode(int mode) {
+        this.mode = mode;
+    }
+
+    boolean isDirectory() {
+        return (mode & TYPE_MASK) == DIRECTORY;
+    }
+
+    void linkedAs(Inode directory, String entry) {
+        parent = directory;
+        name = entry;
+        links++;
+    }
+
+    /** Begins with a slash. That of a directory also ends with one. */
+    String path() {
+        return (parent == null ? "" : parent.path()) + name + (isDirectory() ? "/" : "");
+    }
+}
