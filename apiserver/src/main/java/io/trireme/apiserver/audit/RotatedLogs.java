@@ -1,5 +1,7 @@
 package io.trireme.apiserver.audit;
 
+import io.trireme.serving.Durable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,6 +104,8 @@ final class RotatedLogs {
             Files.deleteIfExists(compressed);
             throw e;
         }
+        Durable.sync(compressed);
+        Durable.sync(compressed.toAbsolutePath().getParent());
         Files.delete(plain);
     }
 }

@@ -1,6 +1,7 @@
 package io.trireme.deploy.backup;
 
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.serving.Durable;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -73,9 +74,7 @@ public final class NewFile implements AutoCloseable {
     /** Gives the file its own name, for good. */
     public Path keep() throws IOException {
         Files.move(part, target);
-        try (var channel = FileChannel.open(target.getParent(), StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        Durable.sync(target.getParent());
         return target;
     }
 

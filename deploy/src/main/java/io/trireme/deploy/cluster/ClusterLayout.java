@@ -3,6 +3,7 @@ package io.trireme.deploy.cluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.ports.FreePorts;
+import io.trireme.serving.Durable;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -160,6 +161,6 @@ public record ClusterLayout(
         Path temporary = folder.resolve(FILE + ".new");
         Files.writeString(
                 temporary, JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n");
-        Files.move(temporary, folder.resolve(FILE), java.nio.file.StandardCopyOption.ATOMIC_MOVE);
+        Durable.replace(temporary, folder.resolve(FILE));
     }
 }

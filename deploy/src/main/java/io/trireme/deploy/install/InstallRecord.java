@@ -1,6 +1,7 @@
 package io.trireme.deploy.install;
 
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.serving.Durable;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -58,7 +59,7 @@ record InstallRecord(String command, String options, String caHash) {
     }
 
     void write(MachineFiles files) throws IOException {
-        Files.createDirectories(files.etc());
+        Durable.createDirectories(files.etc());
         MachineFiles.write(files.installRecord(), JSON.writeValueAsString(this) + "\n");
     }
 }

@@ -3,6 +3,7 @@ package io.trireme.deploy.install;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.VirtualIpSettings;
 import io.trireme.node.linux.Commands;
+import io.trireme.serving.Durable;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,7 +73,7 @@ final class SystemdServices implements Services {
                 Files.exists(packaged)
                         ? packaged
                         : home.resolve("deploy/three-nodes").resolve(service.unit());
-        Files.createDirectories(ownUnit(service).getParent());
+        Durable.createDirectories(ownUnit(service).getParent());
         MachineFiles.write(
                 ownUnit(service),
                 MARK
@@ -87,7 +88,7 @@ final class SystemdServices implements Services {
     private void allowVirtualIp() throws IOException {
         if (Files.readAllLines(files.serverConfig()).stream()
                 .anyMatch(line -> line.startsWith(VirtualIpSettings.KEY + ":"))) {
-            Files.createDirectories(virtualIpDropIn().getParent());
+            Durable.createDirectories(virtualIpDropIn().getParent());
             MachineFiles.write(virtualIpDropIn(), MARK + VIRTUAL_IP_DROP_IN);
             Files.setPosixFilePermissions(
                     virtualIpDropIn(), PosixFilePermissions.fromString("rw-r--r--"));

@@ -2,6 +2,7 @@ package io.trireme.deploy.join;
 
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.serving.Durable;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,8 @@ public final class PeerMarker {
     static void write(ServerConfig config) throws IOException {
         if (config.members().size() == 1) {
             Files.writeString(file(config), "Other servers have joined this server's cluster.\n");
+            Durable.sync(file(config));
+            Durable.sync(config.pkiDir());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.trireme.deploy.pki;
 
+import io.trireme.serving.Durable;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -54,7 +56,7 @@ public record CertificateFiles(Path certificate, Path key) {
                     chain.stream().map(PemFiles::certificate).collect(Collectors.joining()),
                     false);
             PemFiles.write(key, PemFiles.privateKey(newKey), true);
-            DurableFile.rename(staged(), certificate);
+            Durable.replace(staged(), certificate);
             return chain.getFirst();
         }
     }
@@ -73,7 +75,7 @@ public record CertificateFiles(Path certificate, Path key) {
                 && Files.exists(key)
                 && PemFiles.belongTogether(
                         PemFiles.readCertificate(staged()), PemFiles.readPrivateKey(key))) {
-            DurableFile.rename(staged(), certificate);
+            Durable.replace(staged(), certificate);
         }
         Files.deleteIfExists(staged());
     }

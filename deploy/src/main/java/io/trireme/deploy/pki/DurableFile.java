@@ -1,12 +1,10 @@
 package io.trireme.deploy.pki;
 
+import io.trireme.serving.Durable;
+
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
@@ -26,27 +24,16 @@ public final class DurableFile {
         Path temporary =
                 Files.createTempFile(target.getParent(), target.getFileName() + ".", ".new");
         try {
-            try (var channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                Channels.newOutputStream(channel).write(content);
-                channel.force(true);
-            }
+            Files.write(temporary, content);
             Files.setPosixFilePermissions(
                     temporary,
                     exists
                             ? Files.getPosixFilePermissions(target)
                             : PosixFilePermissions.fromString(secret ? "rw-------" : "rw-r--r--"));
             copyOwner(exists ? target : target.getParent(), temporary);
-            rename(temporary, target);
+            Durable.replace(temporary, target);
         } finally {
             Files.deleteIfExists(temporary);
-        }
-    }
-
-    /** Renames a file over another and syncs the directory. */
-    public static void rename(Path source, Path target) throws IOException {
-        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
-        try (var directory = FileChannel.open(target.toAbsolutePath().getParent())) {
-            directory.force(true);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.trireme.deploy.pki;
 
+import io.trireme.serving.Durable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +15,7 @@ public final class PrivateFolder {
 
     /** Makes the folder and those it lies in, so far as they are missing, for this user alone. */
     public static void make(Path folder) throws IOException {
-        Files.createDirectories(
+        Durable.createDirectories(
                 folder,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }

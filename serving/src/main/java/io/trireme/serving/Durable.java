@@ -1,0 +1,46 @@
+package io.trireme.serving;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
+
+/** File operations that survive a power cut once they have returned. */
+public final class Durable {
+    private Durable() {}
+
+    /** Syncs a file's content, or the names in a directory. */
+    public static void sync(Path path) throws IOException {
+        try (var channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
+    }
+
+    /** Atomically replaces the target by a file in the same directory, which need not be synced. */
+    public static void replace(Path source, Path target) throws IOException {
+        sync(source);
+        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+        sync(target.toAbsolutePath().getParent());
+    }
+
+    /**
+     * Creates a directory and its missing parents. It also syncs the names of existing ones, which
+     * other code or a killed process may have created without a sync.
+     */
+    public static Path createDirectories(Path directory, FileAttribute<?>... attributes)
+            throws IOException {
+        Path created = Files.createDirectories(directory, attributes).toRealPath();
+        Object device = Files.getAttribute(created, "unix:dev");
+        Path parent = created.getParent();
+        while (parent != null
+                && Files.isWritable(parent)
+                && Files.isReadable(parent)
+                && Files.getAttribute(parent, "unix:dev").equals(device)) {
+            sync(parent);
+            parent = parent.getParent();
+        }
+        return directory;
+    }
+}
