@@ -33,6 +33,8 @@
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.trireme</groupId><artifactId>serving</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <!-- For its disk that loses power. -->
+    <dependency><groupId>io.trireme</groupId><artifactId>chaos</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

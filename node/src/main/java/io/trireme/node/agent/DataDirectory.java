@@ -1,12 +1,13 @@
 package io.trireme.node.agent;
 
+import io.trireme.serving.Durable;
+
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -33,7 +34,7 @@ final class DataDirectory implements AutoCloseable {
     static DataDirectory open(Path root) throws IOException {
         Files.createDirectories(root.getParent());
         Path state = root.resolve("agent");
-        Files.createDirectories(state, PRIVATE_DIRECTORY);
+        Durable.createDirectories(state, PRIVATE_DIRECTORY);
         Files.setPosixFilePermissions(state, PosixFilePermissions.fromString("rwx------"));
         var lock =
                 FileChannel.open(
@@ -80,11 +81,7 @@ final class DataDirectory implements AutoCloseable {
         Path temporary = path(name + ".new");
         Files.deleteIfExists(temporary);
         Files.createFile(temporary, PRIVATE_FILE);
-        Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-        Files.move(temporary, path(name), StandardCopyOption.ATOMIC_MOVE);
-        try (var directory = FileChannel.open(state)) {
-            directory.force(true);
-        }
+        Durable.replace(Files.write(temporary, content), path(name));
     }
 
     private static FileAttribute<?> mode(String permissions) {

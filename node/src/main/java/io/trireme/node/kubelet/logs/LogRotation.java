@@ -1,11 +1,11 @@
 package io.trireme.node.kubelet.logs;
 
 import io.trireme.node.cri.CriException;
+import io.trireme.serving.Durable;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -94,7 +94,7 @@ record LogRotation(long fileBytesMax, int filesMax) {
                 Files.copy(file, gzip);
             }
         }
-        Files.move(temporary, Path.of(file + COMPRESSED), StandardCopyOption.ATOMIC_MOVE);
+        Durable.replace(temporary, Path.of(file + COMPRESSED));
         Files.delete(file);
     }
 }

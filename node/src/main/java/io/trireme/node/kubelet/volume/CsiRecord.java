@@ -3,13 +3,12 @@ package io.trireme.node.kubelet.volume;
 import io.trireme.api.volume.CsiVolumeId;
 import io.trireme.client.json.MalformedObjectException;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.serving.Durable;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -90,14 +89,8 @@ record CsiRecord(
     void write(Path podDirectory) throws IOException {
         Path file = file(podDirectory);
         Path temporary =
-                Files.createDirectories(file.getParent()).resolve(file.getFileName() + ".new");
-        Files.write(
-                temporary,
-                ObjectCodec.write(this),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.SYNC);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+                Durable.createDirectories(file.getParent()).resolve(file.getFileName() + ".new");
+        Durable.replace(Files.write(temporary, ObjectCodec.write(this)), file);
     }
 
     Path file(Path podDirectory) {

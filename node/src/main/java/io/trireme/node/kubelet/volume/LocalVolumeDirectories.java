@@ -18,6 +18,7 @@ import io.trireme.node.NodeContext;
 import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
+import io.trireme.serving.Durable;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -153,7 +154,7 @@ public final class LocalVolumeDirectories implements AutoCloseable {
     /** Any user of a container can write; on the node only root can reach the volume. */
     private void create(String volume) throws IOException {
         if (Files.notExists(directory)) {
-            Files.setAttribute(Files.createDirectories(directory), "unix:mode", 0700);
+            Files.setAttribute(Durable.createDirectories(directory), "unix:mode", 0700);
         }
         try (var root = Descriptor.openTrusted(FileName.of(directory.toString()));
                 var parent = root.openDirectory(FileName.CURRENT)) {
