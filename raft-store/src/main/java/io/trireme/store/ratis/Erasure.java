@@ -4,6 +4,7 @@ import io.trireme.store.StoreException;
 import io.trireme.store.ratis.files.DataDisk;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.RaftFiles;
+import io.trireme.store.ratis.files.TornTails;
 import io.trireme.store.ratis.leader.LogInternals;
 import io.trireme.store.ratis.rows.RocksRows;
 import io.trireme.store.ratis.statemachine.StoreStateMachine;
@@ -72,7 +73,7 @@ record Erasure(RaftMember member, RocksRows rows, DataDisk disk, Runnable logEnt
             }
         }
         require(log.getStartIndex() > lastToErase, "the log changed meanwhile");
-        DataFolder.sync(directory.getCurrentDir().toPath());
+        TornTails.erase(directory.getRoot().toPath());
         DataFolder.sync(directory.getStateMachineDir().toPath());
     }
 

@@ -19,7 +19,6 @@ import io.trireme.store.ratis.transport.PeerProtocol;
 import org.apache.ratis.protocol.RaftGroup;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -51,7 +50,7 @@ record MemberStart(
      */
     static MemberStart inspect(StoreConfig config, DataFolder folder) {
         Path log = folder.raft().resolve(PeerProtocol.groupId(config).getUuid().toString());
-        boolean hasLog = Files.exists(log);
+        boolean hasLog = RaftFiles.exist(log);
         // The files of a member that runs would look damaged.
         try (var _ = hasLog ? LogLock.take(folder, log) : null) {
             StartFailure.requireFree(config);

@@ -135,9 +135,7 @@ final class RaftMember implements AutoCloseable {
                 };
         RaftServer server = null;
         try {
-            if (start.hasLog()) {
-                RaftFiles.cutTornEnd(start.log());
-            }
+            RaftFiles.recover(start.log());
             server =
                     RaftServer.newBuilder()
                             .setServerId(RaftPeerId.valueOf(config.self()))

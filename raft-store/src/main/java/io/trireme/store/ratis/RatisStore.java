@@ -42,6 +42,7 @@ import io.trireme.store.core.StateHead;
 import io.trireme.store.core.StateReader;
 import io.trireme.store.health.Health;
 import io.trireme.store.ratis.config.StoreConfig;
+import io.trireme.store.ratis.files.Closing;
 import io.trireme.store.ratis.files.DataDisk;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
@@ -495,7 +496,7 @@ public final class RatisStore implements Store {
         if (serving.isClosed()) {
             return;
         }
-        member.leadership().leave(config.timeouts().close());
+        Closing.logged(() -> member.leadership().leave(config.timeouts().close()));
         serving.close();
         unaskedStop.close();
         participation.close();

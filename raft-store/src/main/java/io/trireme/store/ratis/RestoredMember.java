@@ -82,6 +82,7 @@ public final class RestoredMember {
         BackupSummary summary;
         try {
             summary = new RestoredMember(config.withDataFolder(building)).fill(file, first);
+            DataFolder.syncTree(building);
         } catch (IOException | RuntimeException | Error e) {
             DataFolder.deleteTree(building);
             throw e;

@@ -18,6 +18,7 @@ import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.LogSegmentFileTest;
 import io.trireme.store.ratis.files.MemberStartException;
+import io.trireme.store.ratis.files.RocksManifest;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.transport.PeerProtocol;
 
@@ -33,6 +34,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -315,6 +317,39 @@ class DataFolderIT {
         }
         try (var store = open(config)) {
             assertEquals(52, store.currentRevision().value());
+        }
+    }
+
+    @Test
+    void aLostPageIsDamageInAnAcknowledgedEntryAndATornTailInTheNext() throws IOException {
+        StoreConfig config = writeLarge(StoreLimits.DEFAULT, 3);
+        DataFolder.deleteTree(config.dataFolder().resolve("state"));
+        Path log = named(config.dataFolder().resolve("raft"), "log_inprogress");
+        byte[] whole = Files.readAllBytes(log);
+        int last = LogSegmentFileTest.startOfLast(whole);
+        byte[] holed = whole.clone();
+        Arrays.fill(holed, last + 8_192, last + 12_288, (byte) 0);
+        Files.write(log, holed);
+        assertRefused(config, "was synced up to");
+
+        Files.write(log, whole);
+        Files.write(log, Arrays.copyOfRange(holed, last, holed.length), StandardOpenOption.APPEND);
+        try (var store = open(config)) {
+            assertEquals(4, store.currentRevision().value());
+        }
+    }
+
+    @Test
+    void aManifestRecordThatLostASectorLosesNothing() throws IOException {
+        StoreConfig config = writeSome(5);
+        Path state = config.dataFolder().resolve("state");
+        Path manifest = named(state, "MANIFEST");
+        assertFalse(RocksManifest.isTorn(state));
+        // The header of a record of 1,024 bytes, none of which reached the disk.
+        byte[] header = {1, 2, 3, 4, 0, 4, 1};
+        Files.write(manifest, Arrays.copyOf(header, 7 + 1_024), StandardOpenOption.APPEND);
+        try (var store = open(config)) {
+            assertEquals(6, store.currentRevision().value());
         }
     }
 

@@ -179,8 +179,8 @@ class RestartedMemberIT {
                                                     && path.getFileName().toString().matches(file)),
                     () -> file + " in " + synced);
         }
-        Path storage = received.getParent().getParent().getParent();
-        assertTrue(synced.lastIndexOf(storage) > synced.indexOf(received), synced::toString);
+        Path parent = received.getParent().getParent().resolveSibling("sm");
+        assertTrue(synced.lastIndexOf(parent) > synced.indexOf(received), synced::toString);
     }
 
     @Test

@@ -56,6 +56,7 @@ public final class DataFolder {
             Path identity = folder.root.resolve(IDENTITY);
             if (Files.notExists(identity)) {
                 folder.requireEmpty();
+                syncParents(folder.root);
                 folder.claim(folder.identityOf(config));
                 return folder;
             }
@@ -296,6 +297,24 @@ public final class DataFolder {
     public static void sync(Path folder) throws IOException {
         try (var file = FileChannel.open(folder, StandardOpenOption.READ)) {
             file.force(true);
+        }
+    }
+
+    /** Syncs a directory and everything below it. */
+    public static void syncTree(Path directory) throws IOException {
+        try (Stream<Path> paths = Files.walk(directory)) {
+            for (Path path : paths.toList()) {
+                sync(path);
+            }
+        }
+    }
+
+    /** Syncs the names that lead to a directory, as far as this process can have created them. */
+    public static void syncParents(Path directory) throws IOException {
+        Path parent = directory.toAbsolutePath().getParent();
+        while (parent != null && Files.isWritable(parent) && Files.isReadable(parent)) {
+            sync(parent);
+            parent = parent.getParent();
         }
     }
 

@@ -23,6 +23,9 @@ final class LogSegmentFile {
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     private static final int CHECKSUM_BYTES = Integer.BYTES;
 
+    /** The first byte of every entry. */
+    private static final byte TERM_TAG = 0x08;
+
     private final Path path;
     private final byte[] bytes;
 
@@ -70,18 +73,40 @@ final class LogSegmentFile {
     }
 
     /**
-     * Whether the file ends in an entry that was being written when the machine stopped. Such an
-     * entry was not synced, so nobody was told of it. A whole entry that does not fit its checksum,
-     * and one with another behind it, are damage and no torn end.
+     * Whether the file ends in the beginning of an entry. A whole entry that does not match its
+     * checksum, and one with another behind it, are not torn in this way.
      */
     boolean torn() {
         if (written <= end || !headerFits()) {
             return false;
         }
-        long size = size(end);
-        long entryEnd = size <= 0 ? Long.MAX_VALUE : end + sizeBytes(size) + size + CHECKSUM_BYTES;
+        long entryEnd = size(end) <= 0 ? Long.MAX_VALUE : claimedEnd();
         boolean unfinished = written <= entryEnd - CHECKSUM_BYTES || entryEnd > bytes.length;
         return unfinished && !wholeWithAnotherSize() && !entryFollows();
+    }
+
+    /**
+     * Whether a sector of the first bad entry is unwritten. Anything may follow, since the sectors
+     * of one flush reach the disk in any order.
+     */
+    boolean lacksSector() {
+        // A damaged size can reach into the preallocated zeros, which prove nothing.
+        long to = claimedEnd() <= written + CHECKSUM_BYTES ? claimedEnd() : written;
+        return written > end
+                && headerFits()
+                && Sectors.anyUnwritten(bytes, end, to)
+                && !wholeWithAnotherSize();
+    }
+
+    /** The end of the first bad entry, by its own size. */
+    private long claimedEnd() {
+        long size = size(end);
+        return end + sizeBytes(size) + size + CHECKSUM_BYTES;
+    }
+
+    /** The bytes after the good entries. */
+    byte[] tail() {
+        return Arrays.copyOfRange(bytes, end, written);
     }
 
     /** Cuts the torn end off. */
@@ -136,7 +161,9 @@ final class LogSegmentFile {
 
     private boolean entryFollows() {
         for (int start = end + 1; start < written; start++) {
-            if (endOfEntry(start) > 0) {
+            // The tag spares most checksums, which for a large entry would take many seconds.
+            int tagAt = start + sizeBytes(size(start));
+            if (tagAt < written && bytes[tagAt] == TERM_TAG && endOfEntry(start) > 0) {
                 return true;
             }
         }

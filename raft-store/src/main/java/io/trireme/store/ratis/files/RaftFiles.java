@@ -7,13 +7,13 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -21,32 +21,47 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Looks at Ratis' files before Ratis does. It recovers what a crash may leave, an entry that was
- * being appended, and refuses what Ratis would pass over: a log that does not reach the state, and
- * a vote or term that cannot be.
+ * The checks and the crash recovery of Ratis' files, before Ratis reads them (decision 0042). The
+ * checks reject what Ratis would ignore: a log that lacks entries which it had synced or which the
+ * state holds, and an impossible vote or term.
  */
 public final class RaftFiles {
     private static final Logger LOG = LoggerFactory.getLogger(RaftFiles.class);
-    private static final Pattern SEGMENT =
-            Pattern.compile("log_(\\d+)-(\\d+)|log_inprogress_(\\d+)");
+
+    /** The files that Ratis creates before it has formatted a group's directory. */
+    private static final Set<String> UNFORMATTED = Set.of("in_use.lock", "raft-meta.tmp");
 
     private final Path folder;
+    private final FlushMark mark;
+    private final long checkpoint;
 
-    private RaftFiles(Path folder) {
-        this.folder = folder;
+    private RaftFiles(Path group) throws IOException {
+        this.folder = logDirectory(group);
+        this.mark = FlushMark.read(folder);
+        this.checkpoint = Snapshots.newestIndex(group.resolve("sm"));
     }
 
-    /** Entries of one file; the end of the open one is only known from its content. */
-    private record Segment(Path file, long start, Optional<Long> end) {
-        /** Only the open one may have a torn end. */
-        boolean isDamaged(LogSegmentFile content) {
-            return !content.wholeToTheEnd() && (end.isPresent() || !content.torn());
+    private static Path logDirectory(Path group) {
+        return group.resolve("current");
+    }
+
+    /**
+     * A verified segment.
+     *
+     * @param last its last whole entry; a truncation may have changed only the name or the content
+     */
+    private record Segment(SegmentName name, long last, boolean torn) {}
+
+    /** Whether a group's directory holds more than what an interrupted first start leaves. */
+    public static boolean exist(Path group) {
+        File[] children = group.toFile().listFiles();
+        if (children == null) {
+            return Files.exists(group) && !UNFORMATTED.contains(group.getFileName().toString());
         }
+        return Stream.of(children).anyMatch(child -> exist(child.toPath()));
     }
 
     /**
@@ -58,13 +73,12 @@ public final class RaftFiles {
      */
     public static void check(Path group, long applied, Set<String> members, boolean changed)
             throws IOException {
-        var files = new RaftFiles(group.resolve("current"));
-        long checkpoint = Snapshots.newestIndex(group.resolve("sm"));
-        if (!Files.isDirectory(files.folder)) {
+        if (!Files.isDirectory(logDirectory(group))) {
             throw damaged(group, "it has no directory 'current'");
         }
+        var files = new RaftFiles(group);
         files.checkVote(members, changed);
-        files.checkLog(applied, checkpoint);
+        files.checkLog(applied);
     }
 
     private void checkVote(Set<String> members, boolean changed) throws IOException {
@@ -91,64 +105,114 @@ public final class RaftFiles {
     }
 
     /** A checkpoint that was received may be further than the log, which then goes on behind it. */
-    private void checkLog(long applied, long checkpoint) throws IOException {
+    private void checkLog(long applied) throws IOException {
         long held = Math.max(applied, checkpoint);
-        List<Segment> segments = segments();
-        long next = -1;
-        for (Segment segment : segments) {
-            if (next >= 0 && segment.start() != next && segment.start() > checkpoint + 1) {
-                throw damaged(segment.file(), "entry " + next + " is missing before it");
-            }
-            if (next < 0 && segment.start() > held + 1) {
-                throw damaged(
-                        segment.file(),
-                        "the log begins after entry %d, which is the last that the state holds"
-                                .formatted(held));
-            }
-            next = endOf(segment) + 1;
-        }
-        if (next <= applied && applied > checkpoint) {
+        List<Segment> log = liveSegments();
+        if (!log.isEmpty() && log.getFirst().name().start() > held + 1) {
             throw damaged(
-                    folder,
+                    log.getFirst().name().file(),
+                    "the log begins after entry %d, which is the last that the state holds"
+                            .formatted(held));
+        }
+        long last = log.isEmpty() ? checkpoint : log.getLast().last();
+        Path end = log.isEmpty() ? folder : log.getLast().name().file();
+        if (last < applied) {
+            throw damaged(
+                    end,
                     "the log ends before entry %d, which the state holds already"
                             .formatted(applied));
         }
+        requireSynced(end, last);
     }
 
-    /**
-     * The last entry of a segment, without one that was never finished. Not by its name: Ratis
-     * shortens a file before it renames it.
-     */
-    private static long endOf(Segment segment) throws IOException {
-        LogSegmentFile file = LogSegmentFile.read(segment.file());
-        long last = Math.max(segment.start() - 1, file.lastIndex());
-        if (segment.isDamaged(file)) {
+    private void requireSynced(Path end, long last) {
+        if (last < mark.index()) {
             throw damaged(
-                    segment.file(), "entry %d does not match its checksum".formatted(last + 1));
+                    end,
+                    "entry %d is missing or incomplete, but the log was synced up to entry %d"
+                            .formatted(last + 1, mark.index()));
         }
-        return last;
+    }
+
+    /** The segments that no interrupted purge, truncation or snapshot install was deleting. */
+    private List<Segment> liveSegments() throws IOException {
+        List<Segment> live = new ArrayList<>();
+        for (SegmentName name : SegmentName.list(folder)) {
+            long next = live.isEmpty() ? name.start() : live.getLast().last() + 1;
+            if (mark.equals(FlushMark.TRUNCATING)
+                    && name.start() > (live.isEmpty() ? checkpoint + 1 : next)) {
+                break;
+            }
+            if (name.start() != next) {
+                if (name.start() > checkpoint + 1) {
+                    throw damaged(name.file(), "entry " + next + " is missing before it");
+                }
+                live.clear();
+            }
+            live.add(verify(name, LogSegmentFile.read(name.file())));
+        }
+        return live.isEmpty() || live.getLast().last() < checkpoint ? List.of() : live;
+    }
+
+    private Segment verify(SegmentName name, LogSegmentFile file) throws IOException {
+        long last = Math.max(name.start() - 1, file.lastIndex());
+        if (!file.wholeToTheEnd() && !mayBeTorn(name, file)) {
+            throw damaged(name.file(), "entry %d does not match its checksum".formatted(last + 1));
+        }
+        return new Segment(name, last, !file.wholeToTheEnd());
+    }
+
+    /** Without a mark, nothing shows that the entries around a missing sector were unsynced. */
+    private boolean mayBeTorn(SegmentName name, LogSegmentFile file) {
+        return name.end().isEmpty()
+                && ((mark.covers(name.start()) && file.lacksSector()) || file.torn());
     }
 
     /**
-     * Takes an entry that was being appended at a crash off a log that has passed {@link #check}.
+     * Finishes or undoes what a crash interrupted, and may itself be interrupted. If the files
+     * {@link #exist}, they must have passed {@link #check}.
      */
-    public static void cutTornEnd(Path group) throws IOException {
-        for (Segment segment : new RaftFiles(group.resolve("current")).segments()) {
-            if (segment.end().isEmpty()) {
-                cutTornEnd(segment);
+    public static void recover(Path group) throws IOException {
+        if (exist(group)) {
+            // A killed process may not have synced the checkpoint that replaces the log.
+            DataFolder.sync(Files.createDirectories(group.resolve("sm")));
+            new RaftFiles(group).recoverLog();
+        } else {
+            DataFolder.deleteTree(group);
+        }
+    }
+
+    private void recoverLog() throws IOException {
+        List<Segment> live = liveSegments();
+        for (SegmentName name : SegmentName.list(folder)) {
+            if (live.stream().noneMatch(segment -> segment.name().equals(name))) {
+                Files.delete(name.file());
+                LOG.atInfo()
+                        .addKeyValue("file", name.file())
+                        .log("deleted an obsolete log segment");
+            }
+        }
+        for (Segment segment : live) {
+            SegmentName name = segment.name();
+            if (segment.torn()) {
+                dropTail(segment);
+            } else if (segment.last() < name.start()) {
+                Files.delete(name.file());
+            } else if (name.end().isPresent() && name.end().get() != segment.last()) {
+                Files.move(name.file(), name.closedAt(segment.last()));
             }
         }
     }
 
-    private static void cutTornEnd(Segment open) throws IOException {
-        LogSegmentFile file = LogSegmentFile.read(open.file());
-        if (file.torn()) {
-            file.cut();
-            LOG.atWarn()
-                    .addKeyValue("file", open.file())
-                    .addKeyValue("entry", Math.max(open.start(), file.lastIndex() + 1))
-                    .log("truncated a log entry that a crash left incomplete");
-        }
+    private void dropTail(Segment segment) throws IOException {
+        LogSegmentFile file = LogSegmentFile.read(segment.name().file());
+        Path copy = TornTails.keep(folder.getParent(), segment.last() + 1, file.tail());
+        file.cut();
+        LOG.atWarn()
+                .addKeyValue("file", segment.name().file())
+                .addKeyValue("entry", segment.last() + 1)
+                .addKeyValue("copy", copy)
+                .log("truncated a log entry that a crash left incomplete");
     }
 
     /**
@@ -157,31 +221,10 @@ public final class RaftFiles {
      */
     public static NavigableMap<Long, Long> closedSegmentBytes(Path group) throws IOException {
         var sizes = new TreeMap<Long, Long>();
-        for (Segment segment : new RaftFiles(group.resolve("current")).segments()) {
+        for (SegmentName segment : SegmentName.list(logDirectory(group))) {
             segment.end().ifPresent(end -> sizes.put(end, segment.file().toFile().length()));
         }
         return sizes;
-    }
-
-    private List<Segment> segments() throws IOException {
-        List<Segment> segments = new ArrayList<>();
-        try (Stream<Path> files = Files.list(folder)) {
-            for (Path file : files.toList()) {
-                Matcher name = SEGMENT.matcher(file.getFileName().toString());
-                if (name.matches()) {
-                    boolean open = name.group(3) != null;
-                    segments.add(
-                            new Segment(
-                                    file,
-                                    Long.parseLong(name.group(open ? 3 : 1)),
-                                    open
-                                            ? Optional.empty()
-                                            : Optional.of(Long.parseLong(name.group(2)))));
-                }
-            }
-        }
-        segments.sort(Comparator.comparingLong(Segment::start));
-        return segments;
     }
 
     /**
@@ -192,15 +235,19 @@ public final class RaftFiles {
      */
     public static void readAfter(long index, Path group, Consumer<LogEntryProto> reader)
             throws IOException {
+        var files = new RaftFiles(group);
         long next = index + 1;
-        for (Segment segment : new RaftFiles(group.resolve("current")).segments()) {
+        for (SegmentName segment : SegmentName.list(files.folder)) {
             if (segment.end().isPresent() && segment.end().get() < next) {
                 continue;
             }
+            if (segment.start() > next && files.mark.equals(FlushMark.TRUNCATING)) {
+                break;
+            }
             LogSegmentFile file = LogSegmentFile.read(segment.file());
-            if (segment.isDamaged(file)) {
-                throw damaged(
-                        segment.file(), "an entry after %d is damaged".formatted(file.lastIndex()));
+            Segment verified = files.verify(segment, file);
+            if (verified.torn()) {
+                files.requireSynced(segment.file(), Math.max(index, verified.last()));
             }
             for (LogEntryProto entry : file.entries()) {
                 if (entry.getIndex() > next) {
@@ -216,7 +263,7 @@ public final class RaftFiles {
 
     /** The last whole entry of a group's log, if it has any; looks only, and checks no others. */
     public static Optional<TermIndex> last(Path group) throws IOException {
-        for (Segment segment : new RaftFiles(group.resolve("current")).segments().reversed()) {
+        for (SegmentName segment : SegmentName.list(logDirectory(group)).reversed()) {
             List<LogEntryProto> entries = LogSegmentFile.read(segment.file()).entries();
             if (!entries.isEmpty()) {
                 return Optional.of(TermIndex.valueOf(entries.getLast()));

@@ -5,18 +5,20 @@ import org.apache.ratis.server.storage.RaftStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The fsyncs that Ratis 3.3.0 omits when it receives a snapshot. It writes the files to a temporary
- * directory, renames that over the checkpoints, purges the log and acknowledges; after a power loss
- * the member could have neither the log nor the snapshot.
+ * The durable installation of a received snapshot. Ratis 3.3.0 would move the old checkpoints away,
+ * rename the new one, purge the log and acknowledge, all without a sync. After a crash the member
+ * could have neither the log nor a snapshot.
  */
 public final class ReceivedSnapshot {
     private ReceivedSnapshot() {}
 
     /**
-     * Syncs a file as it arrives, so that little is left for {@link #syncAll}.
+     * Syncs a file as it arrives, so that little is left for {@link #install}.
      *
      * @param name as in the chunk: relative to the storage's root
      */
@@ -28,18 +30,31 @@ public final class ReceivedSnapshot {
         DataFolder.sync(directory(storage, transferId).resolve(relative));
     }
 
-    /** Syncs all received files and their directories; must precede the rename. */
-    public static void syncAll(RaftStorage storage) throws IOException {
-        try (Stream<Path> paths = Files.walk(storage.getStorageDir().getTmpDir().toPath())) {
-            for (Path path : paths.toList()) {
-                DataFolder.sync(path);
-            }
+    /** Adds the completely received checkpoint to the member's own, by one durable rename. */
+    public static void install(RaftStorage storage) throws IOException {
+        var directories = storage.getStorageDir();
+        // The transfer's first chunk has deleted all other transfers.
+        Path checkpoint = onlyChild(onlyChild(directories.getTmpDir().toPath()));
+        Path checkpoints = directories.getStateMachineDir().toPath();
+        Path target = checkpoints.resolve(checkpoint.getFileName());
+        // A leader may repeat the transfer before the member has loaded the first copy.
+        if (Files.exists(target)) {
+            DataFolder.deleteTree(checkpoint);
+        } else {
+            DataFolder.syncTree(checkpoint);
+            Files.move(checkpoint, target, StandardCopyOption.ATOMIC_MOVE);
         }
+        DataFolder.sync(checkpoints);
     }
 
-    /** Syncs the rename; must precede the acknowledgement. */
-    public static void syncRename(RaftStorage storage) throws IOException {
-        DataFolder.sync(storage.getStorageDir().getRoot().toPath());
+    private static Path onlyChild(Path directory) throws IOException {
+        try (Stream<Path> paths = Files.list(directory)) {
+            List<Path> children = paths.toList();
+            if (children.size() != 1) {
+                throw new IOException("expected one received snapshot, but found " + children);
+            }
+            return children.getFirst();
+        }
     }
 
     /** Deletes the files of abandoned transfers, which Ratis keeps until the disk is full. */

@@ -9,30 +9,33 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * The checkpoints in Ratis' state machine folder: {@code checkpoint-TERM-INDEX}, each a whole
- * RocksDB. Ratis sends the files of the newest to a member that lags, and replaces that member's
- * folder by what it received.
+ * RocksDB. Ratis sends the files of the newest to a member that lags, where {@link
+ * ReceivedSnapshot} adds them to that member's checkpoints.
  */
 public final class Snapshots implements StateMachineStorage {
     private static final Pattern NAME = Pattern.compile("checkpoint-(\\d+)-(\\d+)");
     private static final String DIGEST_SUFFIX = ".md5";
     private static final int KEPT = 2;
+
+    /** A snapshot may be installed while another thread finishes a checkpoint. */
+    private final ReentrantLock listing = new ReentrantLock();
 
     private volatile Path folder;
     private volatile SnapshotInfo latest;
@@ -59,6 +62,15 @@ public final class Snapshots implements StateMachineStorage {
     @Override
     public SnapshotInfo getLatestSnapshot() {
         return latest;
+    }
+
+    /**
+     * The directory that Ratis replaces by a received snapshot, in steps that are not crash-safe.
+     * It stays empty, because {@link ReceivedSnapshot#install} has taken the checkpoint by then.
+     */
+    @Override
+    public File getSnapshotDir() {
+        return folder.resolveSibling("received").toFile();
     }
 
     @Override
@@ -93,6 +105,15 @@ public final class Snapshots implements StateMachineStorage {
 
     /** Deletes the older checkpoints; false if one stays because it is being sent. */
     public boolean keepNewest(int count) {
+        listing.lock();
+        try {
+            return deleteAllBut(count);
+        } finally {
+            listing.unlock();
+        }
+    }
+
+    private boolean deleteAllBut(int count) {
         boolean deletedAll = true;
         List<Path> all = checkpoints();
         for (Path old : all.subList(0, Math.max(0, all.size() - count))) {
@@ -119,8 +140,17 @@ public final class Snapshots implements StateMachineStorage {
         return !retained.isEmpty();
     }
 
-    /** Looks again at what is there, after Ratis replaced the folder. */
+    /** Looks again at what is there, after a snapshot was received. */
     public void refresh() {
+        listing.lock();
+        try {
+            readLatest();
+        } finally {
+            listing.unlock();
+        }
+    }
+
+    private void readLatest() {
         List<Path> all = checkpoints();
         if (all.isEmpty()) {
             latest = null;
@@ -147,9 +177,6 @@ public final class Snapshots implements StateMachineStorage {
         try {
             Files.createDirectories(target);
             for (Path file : files(checkpoint)) {
-                try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
-                    channel.force(true);
-                }
                 Path copy = target.resolve(file.getFileName());
                 if (file.toString().endsWith(".sst")) {
                     Files.createLink(copy, file);
@@ -157,7 +184,7 @@ public final class Snapshots implements StateMachineStorage {
                     Files.copy(file, copy);
                 }
             }
-            DataFolder.sync(target);
+            DataFolder.syncTree(target);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot copy " + checkpoint, e);
         }

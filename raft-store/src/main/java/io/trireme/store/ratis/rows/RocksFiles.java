@@ -3,6 +3,7 @@ package io.trireme.store.ratis.rows;
 import io.trireme.store.Bytes;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.RocksManifest;
 import io.trireme.store.ratis.files.Snapshots;
 
 import org.apache.ratis.server.protocol.TermIndex;
@@ -38,7 +39,9 @@ public final class RocksFiles implements AutoCloseable {
      * @throws DataFolderException if a file is damaged or missing
      */
     public long checkState(Path state) throws IOException {
-        return wasMade(state) ? check("state", state).map(TermIndex::getIndex).orElse(-1L) : -1;
+        return wasMade(state) && !RocksManifest.isTorn(state)
+                ? check("state", state).map(TermIndex::getIndex).orElse(-1L)
+                : -1;
     }
 
     /**

@@ -9,6 +9,7 @@ import io.trireme.store.core.Rows;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
+import io.trireme.store.ratis.files.RocksManifest;
 
 import org.rocksdb.Checkpoint;
 import org.rocksdb.NativeLibraryLoader;
@@ -75,6 +76,7 @@ public final class RocksRows implements Rows, AutoCloseable {
         loadLibrary(library);
         var rows = new RocksRows(folder, limits);
         try {
+            rows.discardIfTorn();
             Files.createDirectories(folder);
             rows.use(RocksDB.open(rows.options.get(), folder.toString()));
             rows.throwAwayUnfinished();
@@ -119,6 +121,30 @@ public final class RocksRows implements Rows, AutoCloseable {
     private DataFolderException unusable(RocksDBException cause) {
         return new DataFolderException(
                 "the state in " + folder + " is damaged or in use: " + cause.getMessage(), cause);
+    }
+
+    /** Also deletes the old rows of an interrupted {@link #replace}. */
+    private void discardIfTorn() throws IOException {
+        if (Files.exists(discarded())) {
+            deleteDiscarded();
+        }
+        if (RocksManifest.isTorn(folder)) {
+            LOG.atWarn()
+                    .addKeyValue("folder", folder)
+                    .log("a power cut tore RocksDB's manifest; rebuilding the state");
+            Files.move(folder, discarded());
+            deleteDiscarded();
+        }
+    }
+
+    private Path discarded() {
+        return folder.resolveSibling(folder.getFileName() + ".old");
+    }
+
+    /** Syncs the rename first, or a power cut could bring the rows back with files missing. */
+    private void deleteDiscarded() throws IOException {
+        DataFolder.sync(folder.getParent());
+        DataFolder.deleteTree(discarded());
     }
 
     private void throwAwayUnfinished() throws IOException {
@@ -272,12 +298,9 @@ public final class RocksRows implements Rows, AutoCloseable {
         lockExclusively();
         try {
             closeDatabase();
-            Path old = folder.resolveSibling(folder.getFileName() + ".old");
-            DataFolder.deleteTree(old);
-            Files.move(folder, old);
+            Files.move(folder, discarded());
             Files.move(fresh, folder);
-            DataFolder.sync(folder.getParent());
-            DataFolder.deleteTree(old);
+            deleteDiscarded();
             use(openChecked());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot replace " + folder, e);

@@ -25,11 +25,7 @@ record SnapshotTarget(RaftServer server, AppendGuard guard, LeaderHistory histor
             history.contact(Duration.ZERO);
         }
         var head = chunk.getSnapshotChunk();
-        // A leader repeats a transfer whose last sync failed, and hears "already installed".
-        if (head.getDone() || reply.getResult() == InstallSnapshotResult.ALREADY_INSTALLED) {
-            ReceivedSnapshot.syncRename(storage(chunk));
-        } else if (head.getRequestIndex() == 0
-                && reply.getResult() == InstallSnapshotResult.SUCCESS) {
+        if (head.getRequestIndex() == 0 && reply.getResult() == InstallSnapshotResult.SUCCESS) {
             ReceivedSnapshot.deleteOthers(storage(chunk), head.getRequestId());
         }
         return reply;

@@ -12,6 +12,7 @@ import io.trireme.store.core.StateTransition;
 import io.trireme.store.core.VersionRow;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.files.Closing;
+import io.trireme.store.ratis.files.DurableLog;
 import io.trireme.store.ratis.files.MemberRemovedException;
 import io.trireme.store.ratis.files.ReceivedSnapshot;
 import io.trireme.store.ratis.files.Snapshots;
@@ -97,6 +98,7 @@ public final class StoreStateMachine extends BaseStateMachine {
                             this.storage = storage;
                             snapshots.init(storage);
                             recover();
+                            DurableLog.attach(server.getDivision(group), storage, onFault);
                         });
     }
 
@@ -242,6 +244,7 @@ public final class StoreStateMachine extends BaseStateMachine {
     @Override
     public void notifyConfigurationChanged(
             long term, long index, RaftConfigurationProto configuration) {
+        DurableLog.syncMembers(storage);
         onLeaderChange.run();
     }
 
@@ -311,7 +314,7 @@ public final class StoreStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         try {
-            ReceivedSnapshot.syncAll(storage);
+            ReceivedSnapshot.install(storage);
         } catch (IOException e) {
             var fault = new UncheckedIOException("cannot sync a received snapshot", e);
             onFault.accept(fault);
@@ -325,6 +328,7 @@ public final class StoreStateMachine extends BaseStateMachine {
     public void reinitialize() {
         try {
             snapshots.refresh();
+            var _ = snapshots.keepNewest(1);
             restore(snapshots.latestFolder().orElseThrow());
             // Its sender may not have deleted all that was compacted.
             background.deleteCompacted();

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.function.IntFunction;
 import java.util.zip.CRC32C;
 
 /** What a crash may leave at the end of a file of the log, and what it may not. */
@@ -69,9 +70,13 @@ public class LogSegmentFileTest {
     }
 
     private static byte[] entries(int count) throws IOException {
+        return entries(1, count, i -> new byte[180 + i]);
+    }
+
+    static byte[] entries(int first, int last, IntFunction<byte[]> data) throws IOException {
         var out = new ByteArrayOutputStream();
         out.writeBytes("RaftLog1".getBytes(StandardCharsets.US_ASCII));
-        for (int i = 1; i <= count; i++) {
+        for (int i = first; i <= last; i++) {
             var entry = new ByteArrayOutputStream();
             LogEntryProto.newBuilder()
                     .setTerm(1)
@@ -80,7 +85,7 @@ public class LogSegmentFileTest {
                             org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto.newBuilder()
                                     .setLogData(
                                             org.apache.ratis.thirdparty.com.google.protobuf
-                                                    .ByteString.copyFrom(new byte[180 + i])))
+                                                    .ByteString.copyFrom(data.apply(i))))
                     .build()
                     .writeDelimitedTo(entry);
             var crc = new CRC32C();

@@ -1,0 +1,179 @@
+package io.trireme.store.ratis.files;
+
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.apache.ratis.util.UncheckedAutoCloseable;
+import org.apache.ratis.util.function.CheckedRunnable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The calls from Ratis 3.3.0's log to {@link DurableLog}. Ratis has no extension point between a
+ * file operation and its acknowledgement, so three private fields are replaced by reflection.
+ */
+final class LogHooks {
+    private final DurableLog durable;
+    private final Consumer<Throwable> onFault;
+
+    /** A sync that is repeated after a failure may succeed without the data, so none is. */
+    private volatile IOException failure;
+
+    LogHooks(DurableLog durable, Consumer<Throwable> onFault) {
+        this.durable = durable;
+        this.onFault = onFault;
+    }
+
+    /** Opens the log one step before Ratis would. */
+    static RaftLog openLog(RaftServer.Division division) {
+        return (RaftLog) ((Supplier<?>) get(get(division, "state"), "log")).get();
+    }
+
+    /** The log worker is idle, and its queue publishes the new values with the first task. */
+    void install(RaftServer.Division division, RaftStorage storage) {
+        RaftLog log = division.getRaftLog();
+        Object worker = get(log, "fileLogWorker");
+        set(worker, "flushIndex", new FlushIndex(log.getFlushIndex()));
+        set(worker, "raftLogMetrics", new TaskTimers(division.getMemberId()));
+        set(log, "storage", new VoteStorage(storage));
+    }
+
+    private void run(CheckedRunnable<IOException> step) {
+        if (failure != null) {
+            throw new UncheckedIOException(failure);
+        }
+        try {
+            step.run();
+        } catch (IOException e) {
+            failure = e;
+            onFault.accept(e);
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The index that every acknowledgement and commit waits for. */
+    private final class FlushIndex extends RaftLogIndex {
+        FlushIndex(long index) {
+            super("flushIndex", index);
+        }
+
+        @Override
+        public boolean updateIncreasingly(long index, Consumer<Object> trace) {
+            run(() -> durable.flushed(index));
+            return super.updateIncreasingly(index, trace);
+        }
+    }
+
+    /** The timer that the log worker starts before each task and stops after it. */
+    private final class TaskTimers extends SegmentedRaftLogMetrics {
+        TaskTimers(RaftGroupMemberId member) {
+            super(member);
+        }
+
+        @Override
+        public UncheckedAutoCloseable startTaskExecutionTimer(Class<?> task) {
+            UncheckedAutoCloseable timer = super.startTaskExecutionTimer(task);
+            return switch (task.getSimpleName()) {
+                case "WriteLog" -> timer;
+                case "StartLogSegment" -> after(timer, durable::segmentStarted);
+                case "FinalizeLogSegment", "PurgeLog" -> after(timer, durable::syncDirectory);
+                case "TruncateLog" -> {
+                    run(durable::truncating);
+                    yield after(timer, durable::truncated);
+                }
+                default -> throw new IllegalStateException("unknown task of Ratis' log: " + task);
+            };
+        }
+
+        private UncheckedAutoCloseable after(
+                UncheckedAutoCloseable timer, CheckedRunnable<IOException> step) {
+            return () -> {
+                try (timer) {
+                    run(step);
+                }
+            };
+        }
+    }
+
+    /** The storage to which the log writes the term and vote, and which it closes last. */
+    private final class VoteStorage implements RaftStorage, RaftStorageMetadataFile {
+        private final RaftStorage storage;
+
+        VoteStorage(RaftStorage storage) {
+            this.storage = storage;
+        }
+
+        @Override
+        public void persist(RaftStorageMetadata vote) throws IOException {
+            boolean changed = !vote.equals(getMetadata());
+            storage.getMetadataFile().persist(vote);
+            if (changed || failure != null) {
+                run(durable::syncDirectory);
+            }
+        }
+
+        @Override
+        public RaftStorageMetadata getMetadata() throws IOException {
+            return storage.getMetadataFile().getMetadata();
+        }
+
+        @Override
+        public RaftStorageMetadataFile getMetadataFile() {
+            return this;
+        }
+
+        @Override
+        public void initialize() throws IOException {
+            storage.initialize();
+        }
+
+        @Override
+        public RaftStorageDirectory getStorageDir() {
+            return storage.getStorageDir();
+        }
+
+        @Override
+        public CorruptionPolicy getLogCorruptionPolicy() {
+            return storage.getLogCorruptionPolicy();
+        }
+
+        @Override
+        public void close() throws IOException {
+            Closing.logged(durable);
+            storage.close();
+        }
+    }
+
+    private static Object get(Object owner, String name) {
+        try {
+            return field(owner, name).get(owner);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot read Ratis' field " + name, e);
+        }
+    }
+
+    private static void set(Object owner, String name, Object value) {
+        try {
+            field(owner, name).set(owner, value);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot replace Ratis' field " + name, e);
+        }
+    }
+
+    private static Field field(Object owner, String name) throws NoSuchFieldException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+}
