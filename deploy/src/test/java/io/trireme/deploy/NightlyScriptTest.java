@@ -61,6 +61,7 @@ final class NightlyScriptTest {
                         "restarts passed",
                         "package passed",
                         "upgrade passed",
+                        "power-cuts passed",
                         "random-faults passed"),
                 summary.stream()
                         .skip(1)
