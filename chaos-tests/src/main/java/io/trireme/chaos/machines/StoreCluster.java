@@ -8,6 +8,8 @@ import io.grpc.StatusRuntimeException;
 import io.trireme.chaos.cluster.Result;
 import io.trireme.chaos.cluster.RunningCommand;
 import io.trireme.chaos.cluster.TriremeScript;
+import io.trireme.chaos.disk.DiskOperation;
+import io.trireme.chaos.disk.PowerCutDisk;
 import io.trireme.chaos.etcd.EtcdAccess;
 import io.trireme.chaos.etcd.EtcdConnection;
 import io.trireme.client.tls.TlsContexts;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,6 +46,7 @@ public final class StoreCluster implements AutoCloseable {
     private final List<Machine> machines = new ArrayList<>();
     private final Map<String, RunningCommand> running = new TreeMap<>();
     private final Map<String, List<Preload>> preloads = new HashMap<>();
+    private final Map<String, PowerCutDisk> disks = new TreeMap<>();
     private final ExitHook atExit;
 
     private StoreCluster(Path root, Optional<Namespaces> namespaces) {
@@ -114,6 +118,11 @@ public final class StoreCluster implements AutoCloseable {
     /** Has every later start of a server load a library, beside those before. */
     public void preload(String server, Preload preload) {
         preloads.computeIfAbsent(server, _ -> new ArrayList<>()).add(preload);
+    }
+
+    /** Puts a server's data on an empty disk that can {@linkplain #cutPower lose power}. */
+    public void mountPowerCutDisk(String server) throws IOException {
+        disks.put(server, PowerCutDisk.mount(data(server)));
     }
 
     public void startAll() throws IOException, InterruptedException {
@@ -248,6 +257,28 @@ public final class StoreCluster implements AutoCloseable {
         running.get(server).await(END_LIMIT);
     }
 
+    /**
+     * Cuts the power of servers at one moment: in the first one's next sync of its log, or after
+     * three seconds without one. They can be started again afterwards.
+     *
+     * @param seed picks the unsynced changes that survive
+     */
+    public void cutPower(List<String> servers, long seed) throws IOException, InterruptedException {
+        for (String server : servers) {
+            requireRunning(server);
+        }
+        disks.get(servers.getFirst())
+                .cutBefore(operation -> operation.is(DiskOperation.Kind.SYNC, ".*/log_.*"))
+                .completeOnTimeout(null, 3, TimeUnit.SECONDS)
+                .thenRun(() -> servers.forEach(server -> disks.get(server).cut()))
+                .join();
+        servers.forEach(server -> running.get(server).close());
+        for (String server : servers) {
+            awaitEnd(server, END_LIMIT);
+            disks.get(server).restore(seed + index(server));
+        }
+    }
+
     /** Asks a server to end, as a service manager does, and waits until it has. */
     public Result stop(String server) throws IOException, InterruptedException {
         requireRunning(server);
@@ -260,7 +291,12 @@ public final class StoreCluster implements AutoCloseable {
         if (isRunning(server)) {
             throw new IllegalStateException(server + " runs");
         }
-        FileTree.delete(data(server));
+        if (disks.containsKey(server)) {
+            disks.get(server).close();
+            mountPowerCutDisk(server);
+        } else {
+            FileTree.delete(data(server));
+        }
     }
 
     public void pause(String server) throws IOException, InterruptedException {
@@ -393,6 +429,9 @@ public final class StoreCluster implements AutoCloseable {
             machine.close();
         }
         namespaces.ifPresent(Namespaces::close);
+        for (PowerCutDisk disk : disks.values()) {
+            disk.close();
+        }
         FileTree.delete(root);
     }
 }

@@ -49,6 +49,11 @@ final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterA
         return new FaultCluster(Network.LOOPBACK, FaultCluster::addFsyncDelays);
     }
 
+    /** Each server has a disk that can lose power. */
+    static FaultCluster withPowerCutDisks() {
+        return new FaultCluster(Network.LOOPBACK, FaultCluster::addDisks);
+    }
+
     /** Each server has a network, a clock and an fsync of its own. */
     static FaultCluster withAll() {
         return new FaultCluster(
@@ -57,6 +62,12 @@ final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterA
                     servers.addClocks();
                     servers.addFsyncDelays();
                 });
+    }
+
+    private void addDisks() throws IOException {
+        for (String server : cluster.servers()) {
+            cluster.mountPowerCutDisk(server);
+        }
     }
 
     private void addClocks() throws IOException, InterruptedException {
