@@ -21,6 +21,7 @@ import io.trireme.store.ratis.leader.Followers;
 import io.trireme.store.ratis.leader.LeaderChannel;
 import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.leader.OwnDivision;
+import io.trireme.store.ratis.leader.ServerShutdown;
 import io.trireme.store.ratis.leader.Standings;
 import io.trireme.store.ratis.membership.Admission;
 import io.trireme.store.ratis.membership.GroupAdmin;
@@ -307,7 +308,7 @@ final class RaftMember implements AutoCloseable {
         monitor.close();
         reports.close();
         peers.close();
-        Closing.logged(server);
+        Closing.logged(() -> ServerShutdown.close(own));
         Closing.logged(metrics);
     }
 }

@@ -2,6 +2,7 @@ package io.trireme.store.ratis;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.platform.commons.support.ReflectionSupport.tryToReadFieldValue;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -12,18 +13,27 @@ import io.trireme.store.Transaction;
 import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.leader.LogInternals;
 
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.AwaitToRun;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
 
 final class MemberCloseIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -71,6 +81,58 @@ final class MemberCloseIT {
             store.close();
             assertEquals(last, group.openAll().store(id).currentRevision());
         }
+    }
+
+    @Test
+    void closesIfApplyingFailsMeanwhile() throws Exception {
+        try (var group = new TestGroup(directory, StoreLimits.DEFAULT, 1).openAll()) {
+            String id = group.awaitLeader();
+            RatisStore store = group.store(id);
+            store.commit(Transaction.put(Bytes.utf8("key"), Bytes.utf8("value")));
+            var member = (RaftMember) field(store, "member");
+            var division = member.division();
+            Object updater =
+                    ((Supplier<?>) field(field(division, "state"), "stateMachineUpdater")).get();
+            var close = new FutureTask<Void>(member::close, null);
+            group.forget(id);
+
+            // The fault's callback holds the apply thread until the close waits for that thread.
+            var failing = new CountDownLatch(1);
+            var release = new CompletableFuture<Void>();
+            var _ =
+                    ((ServingState) field(store, "serving"))
+                            .fault()
+                            .thenRun(failing::countDown)
+                            .thenRun(release::join);
+            try {
+                proposeUnreadableEntry(division);
+                assertTrue(failing.await(LIMIT.toSeconds(), SECONDS));
+                Thread.ofPlatform().daemon().start(close);
+                var stopIndex = (AtomicReference<?>) field(updater, "stopIndex");
+                await().atMost(LIMIT).until(() -> stopIndex.get() != null);
+            } finally {
+                release.complete(null);
+            }
+
+            close.get(LIMIT.toSeconds(), SECONDS);
+            store.close();
+        }
+    }
+
+    private static void proposeUnreadableEntry(RaftServer.Division division) throws IOException {
+        var request =
+                RaftClientRequest.newBuilder()
+                        .setClientId(ClientId.randomId())
+                        .setServerId(division.getId())
+                        .setGroupId(division.getMemberId().getGroupId())
+                        .setMessage(Message.valueOf("unreadable"))
+                        .setType(RaftClientRequest.writeRequestType())
+                        .build();
+        var _ = division.getRaftServer().submitClientRequestAsync(request);
+    }
+
+    private static Object field(Object target, String name) throws Exception {
+        return field(target.getClass(), name, target);
     }
 
     private static Object field(Class<?> type, String name, Object target) throws Exception {
