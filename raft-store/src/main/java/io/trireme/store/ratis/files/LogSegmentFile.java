@@ -92,10 +92,12 @@ final class LogSegmentFile {
     boolean lacksSector() {
         // A damaged size can reach into the preallocated zeros, which prove nothing.
         long to = claimedEnd() <= written + CHECKSUM_BYTES ? claimedEnd() : written;
+        // The first sector may hold nothing of the entry but its size.
+        boolean lacksFirst = Sectors.anyUnwritten(bytes, end, end + 1L);
         return written > end
                 && headerFits()
-                && Sectors.anyUnwritten(bytes, end, to)
-                && !wholeWithAnotherSize();
+                && (lacksFirst
+                        || (Sectors.anyUnwritten(bytes, end, to) && !wholeWithAnotherSize()));
     }
 
     /** The end of the first bad entry, by its own size. */

@@ -1,6 +1,7 @@
 package io.trireme.store.ratis.files;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -46,6 +47,29 @@ final class RaftFilesTest {
         for (int lost = 1; lost < 1 << 6; lost++) {
             write(OPEN, withLostSectors(lost));
             assertThrows(DataFolderException.class, this::check, "sectors " + lost);
+        }
+    }
+
+    @Test
+    void onlyTheMarkDecidesWhereverASectorBoundarySplitsTheLastEntry() throws IOException {
+        for (int padding = 200; padding < 200 + SECTOR; padding++) {
+            byte[][] data = {new byte[padding], new byte[300]};
+            Arrays.fill(data[1], (byte) 'x');
+            int synced = LogSegmentFileTest.entries(0, 0, i -> data[i]).length;
+            byte[] whole =
+                    Arrays.copyOf(LogSegmentFileTest.entries(0, 1, i -> data[i]), 4 * SECTOR);
+            for (int sector = synced / SECTOR; sector < 3; sector++) {
+                byte[] log = whole.clone();
+                Arrays.fill(
+                        log, Math.max(synced, sector * SECTOR), (sector + 1) * SECTOR, (byte) 0);
+                if (!Arrays.equals(log, whole)) {
+                    write(OPEN, log);
+                    mark(new FlushMark(0));
+                    assertDoesNotThrow(this::check, synced + ":" + sector);
+                    mark(new FlushMark(1));
+                    assertThrows(DataFolderException.class, this::check, synced + ":" + sector);
+                }
+            }
         }
     }
 
@@ -147,6 +171,8 @@ final class RaftFilesTest {
     }
 
     private void write(String name, byte[] bytes) throws IOException {
+        // Overwriting would make ext4 write the file to the disk each time.
+        Files.deleteIfExists(current.resolve(name));
         Files.write(current.resolve(name), bytes);
     }
 
