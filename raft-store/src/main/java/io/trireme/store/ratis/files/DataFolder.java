@@ -311,8 +311,13 @@ public final class DataFolder {
 
     /** Syncs the names that lead to a directory, as far as this process can have created them. */
     public static void syncParents(Path directory) throws IOException {
-        Path parent = directory.toAbsolutePath().getParent();
-        while (parent != null && Files.isWritable(parent) && Files.isReadable(parent)) {
+        // The file system above a mount point may not support fsync.
+        Object device = Files.getAttribute(directory, "unix:dev");
+        Path parent = directory.toRealPath().getParent();
+        while (parent != null
+                && Files.isWritable(parent)
+                && Files.isReadable(parent)
+                && Files.getAttribute(parent, "unix:dev").equals(device)) {
             sync(parent);
             parent = parent.getParent();
         }
