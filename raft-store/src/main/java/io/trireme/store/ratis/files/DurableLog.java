@@ -39,9 +39,9 @@ public final class DurableLog implements Closeable {
         Path directory = storage.getStorageDir().getCurrentDir().toPath();
         var durable = new DurableLog(directory, log, FlushMarkWriter.open(directory, onFault));
         try {
-            // Ratis counts all that it has read as flushed, also what a killed process never
-            // synced.
+            // Ratis counts all that it read as flushed, even if a killed process never synced it.
             durable.syncLastSegment();
+            durable.syncDirectory();
             Path group = directory.getParent();
             DataFolder.sync(storage.getStorageDir().getStateMachineDir().toPath());
             DataFolder.sync(group);
@@ -69,33 +69,22 @@ public final class DurableLog implements Closeable {
         mark.write(new FlushMark(index));
     }
 
-    void segmentStarted() throws IOException {
-        syncDirectory();
-        syncMark();
-    }
-
     void truncating() throws IOException {
         mark.writeAndSync(FlushMark.TRUNCATING);
-    }
-
-    void truncated() throws IOException {
-        syncLastSegment();
-        syncMark();
     }
 
     void syncDirectory() throws IOException {
         DataFolder.sync(directory);
     }
 
-    private void syncLastSegment() throws IOException {
+    void syncLastSegment() throws IOException {
         var segments = SegmentName.list(directory);
         if (!segments.isEmpty()) {
             DataFolder.sync(segments.getLast().file());
         }
-        syncDirectory();
     }
 
-    private void syncMark() throws IOException {
+    void syncMark() throws IOException {
         mark.writeAndSync(new FlushMark(log.getFlushIndex()));
     }
 

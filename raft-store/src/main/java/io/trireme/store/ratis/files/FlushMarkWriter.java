@@ -45,6 +45,7 @@ final class FlushMarkWriter implements Closeable {
 
     void writeAndSync(FlushMark mark) throws IOException {
         write(mark);
+        dirty.set(false);
         file.getFD().sync();
     }
 

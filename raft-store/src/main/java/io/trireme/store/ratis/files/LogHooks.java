@@ -16,6 +16,7 @@ import org.apache.ratis.util.function.CheckedRunnable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -83,26 +84,39 @@ final class LogHooks {
 
         @Override
         public UncheckedAutoCloseable startTaskExecutionTimer(Class<?> task) {
-            UncheckedAutoCloseable timer = super.startTaskExecutionTimer(task);
             return switch (task.getSimpleName()) {
-                case "WriteLog" -> timer;
-                case "StartLogSegment" -> after(timer, durable::segmentStarted);
-                case "FinalizeLogSegment", "PurgeLog" -> after(timer, durable::syncDirectory);
+                case "WriteLog" -> super.startTaskExecutionTimer(task);
+                case "StartLogSegment" ->
+                        followedBy(task, List.of(durable::syncDirectory, durable::syncMark));
+                case "FinalizeLogSegment", "PurgeLog" ->
+                        followedBy(task, List.of(durable::syncDirectory));
                 case "TruncateLog" -> {
-                    run(durable::truncating);
-                    yield after(timer, durable::truncated);
+                    runTimed(task, durable::truncating);
+                    yield followedBy(
+                            task,
+                            List.of(
+                                    durable::syncLastSegment,
+                                    durable::syncDirectory,
+                                    durable::syncMark));
                 }
                 default -> throw new IllegalStateException("unknown task of Ratis' log: " + task);
             };
         }
 
-        private UncheckedAutoCloseable after(
-                UncheckedAutoCloseable timer, CheckedRunnable<IOException> step) {
+        private UncheckedAutoCloseable followedBy(
+                Class<?> task, List<CheckedRunnable<IOException>> syncs) {
+            UncheckedAutoCloseable timer = super.startTaskExecutionTimer(task);
             return () -> {
-                try (timer) {
-                    run(step);
-                }
+                timer.close();
+                syncs.forEach(sync -> runTimed(task, sync));
             };
+        }
+
+        /** Times each sync alone, or the health model would take several slow ones for a stall. */
+        private void runTimed(Class<?> task, CheckedRunnable<IOException> sync) {
+            try (var _ = super.startTaskExecutionTimer(task)) {
+                run(sync);
+            }
         }
     }
 

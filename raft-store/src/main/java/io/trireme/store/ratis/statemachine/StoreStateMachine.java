@@ -310,7 +310,7 @@ public final class StoreStateMachine extends BaseStateMachine {
         return background.replaceCheckpoints().get();
     }
 
-    /** Called when a snapshot is received whole, before it replaces the checkpoints. */
+    /** Called when a snapshot is received whole, before Ratis purges the log. */
     @Override
     public void pause() {
         try {
