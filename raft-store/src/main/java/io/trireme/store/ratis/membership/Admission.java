@@ -1,12 +1,7 @@
 package io.trireme.store.ratis.membership;
 
-import io.trireme.store.core.CommandOutcome;
-import io.trireme.store.core.Entry;
-import io.trireme.store.core.EntryCodec;
-import io.trireme.store.core.EntryReply;
 import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.files.StoredPeers;
-import io.trireme.store.ratis.leader.Replies;
 
 import org.apache.ratis.proto.RaftProtos.LogInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -24,7 +19,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -162,14 +156,7 @@ public final class Admission {
                     .noneMatch(one -> votes(one, RaftPeerId.valueOf(self)))) {
                 return Answer.REMOVED;
             }
-            // A client of its own for each try: the command answers a repetition alike.
-            var entry = new Entry(UUID.randomUUID(), 1, List.of(enrollment.command(self)));
-            EntryReply answer =
-                    Replies.decode(admin.write(leader, EntryCodec.encode(entry).array()));
-            return answer instanceof EntryReply.Applied(var outcomes)
-                            && outcomes.getFirst() instanceof CommandOutcome.Enrolled(boolean is)
-                    ? is ? Answer.ADMITTED : Answer.LOST
-                    : Answer.UNKNOWN;
+            return admin.enroll(leader, enrollment.command(self)) ? Answer.ADMITTED : Answer.LOST;
         } catch (IOException | RuntimeException e) {
             LOG.atDebug()
                     .addKeyValue("leader", leader)

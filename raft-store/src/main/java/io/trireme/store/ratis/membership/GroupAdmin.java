@@ -1,5 +1,10 @@
 package io.trireme.store.ratis.membership;
 
+import io.trireme.store.core.Command;
+import io.trireme.store.core.CommandOutcome;
+import io.trireme.store.core.Entry;
+import io.trireme.store.core.EntryCodec;
+import io.trireme.store.core.EntryReply;
 import io.trireme.store.ratis.leader.Replies;
 import io.trireme.store.ratis.transport.Call;
 import io.trireme.store.ratis.transport.Calls;
@@ -24,6 +29,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -53,10 +59,19 @@ public final class GroupAdmin {
         this.attempt = attempt;
     }
 
+    /** For a caller without a Raft server: every call goes over the network. */
+    GroupAdmin(RaftGroupId group, PeerClient peers, Duration attempt) {
+        this(null, group, null, peers, attempt);
+    }
+
+    private boolean isLocal(RaftPeer peer) {
+        return server != null && peer.getId().equals(server.getId());
+    }
+
     /** What a server knows of itself and the group. */
     GroupInfoReply info(RaftPeer peer) throws IOException {
         var request = new GroupInfoRequest(client, peer.getId(), group, CallId.getAndIncrement());
-        if (peer.getId().equals(server.getId())) {
+        if (isLocal(peer)) {
             return server.getGroupInfo(request);
         }
         return send(peer, Calls.DESCRIBE_GROUP, request);
@@ -69,11 +84,26 @@ public final class GroupAdmin {
     }
 
     /**
+     * Commits an enrollment through another server, which should lead, and returns whether it was
+     * accepted.
+     */
+    boolean enroll(RaftPeer leader, Command.Enroll command) throws IOException {
+        // Each attempt has its own session, because the command is idempotent.
+        var entry = new Entry(UUID.randomUUID(), 1, List.of(command));
+        EntryReply reply = Replies.decode(write(leader, EntryCodec.encode(entry).array()));
+        if (reply instanceof EntryReply.Applied(var outcomes)
+                && outcomes.getFirst() instanceof CommandOutcome.Enrolled(boolean accepted)) {
+            return accepted;
+        }
+        throw new IOException("the enrollment was not applied: " + reply);
+    }
+
+    /**
      * Sends an entry to another server, which should lead; one attempt.
      *
      * @throws IOException if it does not lead or does not answer; the entry may be applied
      */
-    Message write(RaftPeer leader, byte[] entry) throws IOException {
+    private Message write(RaftPeer leader, byte[] entry) throws IOException {
         RaftClientReply reply =
                 send(
                         leader,
@@ -106,7 +136,7 @@ public final class GroupAdmin {
                 new SetConfigurationRequest(
                         client, leader.getId(), group, CallId.getAndIncrement(), arguments);
         RaftClientReply reply =
-                leader.getId().equals(server.getId())
+                isLocal(leader)
                         ? inProcess(request, limit)
                         : send(leader, Calls.CHANGE_MEMBERS, request);
         if (!reply.isSuccess()) {
@@ -127,7 +157,7 @@ public final class GroupAdmin {
                         successor,
                         limit.toMillis());
         RaftClientReply reply =
-                leader.getId().equals(server.getId())
+                isLocal(leader)
                         ? server.transferLeadership(request)
                         : send(leader, Calls.TRANSFER_LEADERSHIP, request);
         if (!reply.isSuccess()) {

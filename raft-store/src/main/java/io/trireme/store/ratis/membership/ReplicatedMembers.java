@@ -14,9 +14,6 @@ import io.trireme.store.ratis.membership.MemberChange.Denied;
 import io.trireme.store.ratis.membership.MemberChange.Next;
 import io.trireme.store.ratis.transport.LearnerLagsException;
 
-import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -28,11 +25,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -279,7 +272,7 @@ public final class ReplicatedMembers implements Members {
         }
         GroupInfoReply reply = admin.info(leader.get());
         attempts.led = true;
-        Optional<GroupView> found = view(leader.get(), reply);
+        Optional<GroupView> found = GroupView.of(leader.get(), reply, silence, this::answers);
         if (found.isEmpty()) {
             return Optional.empty();
         }
@@ -372,33 +365,6 @@ public final class ReplicatedMembers implements Members {
                 .findFirst();
     }
 
-    /** Empty if the member does not lead, or another change is under way. */
-    private Optional<GroupView> view(RaftPeer leader, GroupInfoReply reply) {
-        RaftConfigurationProto conf = reply.getConf().orElseThrow();
-        if (!reply.getRoleInfoProto().hasLeaderInfo() || conf.getOldPeersCount() > 0) {
-            return Optional.empty();
-        }
-        Set<String> silent = new TreeSet<>();
-        for (ServerRpcProto follower :
-                reply.getRoleInfoProto().getLeaderInfo().getFollowerInfoList()) {
-            if (follower.getLastRpcElapsedTimeMs() > silence.toMillis()) {
-                silent.add(follower.getId().getId().toStringUtf8());
-            }
-        }
-        List<RaftPeer> peers = StoredPeers.peers(conf);
-        // The leader misses who is gone only after a while, and a wrong change cannot be undone.
-        peers.stream()
-                .filter(peer -> !silent.contains(peer.getId().toString()))
-                .filter(peer -> !answers(peer))
-                .forEach(peer -> silent.add(peer.getId().toString()));
-        return Optional.of(
-                new GroupView(
-                        leader.getId().toString(),
-                        peers.stream().map(StoredPeers::member).toList(),
-                        silent,
-                        lag(leader, reply)));
-    }
-
     private boolean answers(RaftPeer peer) {
         try {
             return admin.info(peer).isSuccess();
@@ -409,16 +375,6 @@ public final class ReplicatedMembers implements Members {
                     .log("member is not responding");
             return false;
         }
-    }
-
-    private static Map<String, Long> lag(RaftPeer leader, GroupInfoReply reply) {
-        Map<String, Long> commits = new TreeMap<>();
-        for (CommitInfoProto commit : reply.getCommitInfos()) {
-            commits.put(commit.getServer().getId().toStringUtf8(), commit.getCommitIndex());
-        }
-        long committed = commits.getOrDefault(leader.getId().toString(), 0L);
-        commits.replaceAll((_, index) -> Math.max(0, committed - index));
-        return commits;
     }
 
     private void pause(long seen) {
