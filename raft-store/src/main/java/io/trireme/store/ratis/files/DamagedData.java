@@ -1,0 +1,101 @@
+package io.trireme.store.ratis.files;
+
+import io.trireme.store.ClusterVersion;
+import io.trireme.store.ratis.config.StoreConfig;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The data that a self-repair sets aside. It moves to a subdirectory {@code damaged-TIME}, because
+ * the data directory may be a mount point. Every operation can be repeated after a crash.
+ */
+public final class DamagedData {
+    private static final String PREFIX = "damaged-";
+    private static final String IDENTITY = "member";
+    private static final Set<String> STAYING =
+            Set.of(IDENTITY, RepairRecord.FILE, "native", "lost+found");
+
+    private final DataFolder folder;
+    private final Path root;
+    private final Path copy;
+
+    public DamagedData(DataFolder folder, RepairRecord repair) {
+        this.folder = folder;
+        this.root = folder.file("");
+        this.copy = folder.file(PREFIX + repair.started().toString().replace(":", ""));
+    }
+
+    /**
+     * Whether {@link DataFolder#open} rejects the directory only because its state differs from the
+     * majority's.
+     */
+    public static boolean onlyDiffers(StoreConfig config) throws IOException {
+        Path root = config.dataFolder();
+        if (!Files.exists(root.resolve("differs")) || Files.exists(root.resolve("removed"))) {
+            return false;
+        }
+        List<String> lines = Files.readAllLines(root.resolve(IDENTITY));
+        return lines.stream()
+                        .skip(1)
+                        .toList()
+                        .equals(List.of("cluster " + config.clusterId(), "member " + config.self()))
+                && DataFormat.parse(lines.getFirst())
+                        .filter(ClusterVersion.CURRENT::isAtLeast)
+                        .isPresent();
+    }
+
+    /** The size of a directory's state, as an estimate for a new copy. */
+    public static long stateBytes(DataFolder folder) throws IOException {
+        return Files.isDirectory(folder.state())
+                ? list(folder.state()).stream().mapToLong(file -> file.toFile().length()).sum()
+                : 0;
+    }
+
+    public Path directory() {
+        return copy;
+    }
+
+    /**
+     * Leaves the member without data. The copy is a data directory, which {@code store recover}
+     * accepts.
+     */
+    public void setAside() throws IOException {
+        Files.createDirectories(copy);
+        DataFolder.sync(root);
+        folder.writeDurably(
+                copy.getFileName() + "/" + IDENTITY, Files.readString(folder.file(IDENTITY)));
+        for (Path file : memberFiles()) {
+            Files.move(file, copy.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        }
+        DataFolder.sync(copy);
+        DataFolder.sync(root);
+    }
+
+    /** Deletes what an interrupted repair has received from the leader. */
+    public void deleteReceived() throws IOException {
+        memberFiles().forEach(DataFolder::deleteTree);
+        DataFolder.sync(root);
+    }
+
+    private List<Path> memberFiles() throws IOException {
+        return list(root).stream()
+                .filter(file -> !isCopy(file) && !STAYING.contains(file.getFileName().toString()))
+                .toList();
+    }
+
+    private static boolean isCopy(Path file) {
+        return file.getFileName().toString().startsWith(PREFIX);
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        }
+    }
+}
