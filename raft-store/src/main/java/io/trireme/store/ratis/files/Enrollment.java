@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 public record Enrollment(UUID folder, boolean joins, boolean takesPart) {
     private static final Logger LOG = LoggerFactory.getLogger(Enrollment.class);
     private static final String FILE = "enrollment";
+    private static final String ACCEPTED_FILE = "enrolled";
     private static final String JOINS = "joins";
     private static final String FOUNDS = "founds";
     private static final String TAKES_PART = "takes part";
@@ -78,6 +79,14 @@ public record Enrollment(UUID folder, boolean joins, boolean takesPart) {
      */
     public void keepKnown(DataFolder data) throws IOException {
         new Enrollment(folder, false, true).write(data);
+        if (!wasAccepted(data)) {
+            data.writeDurably(ACCEPTED_FILE, "the cluster has recorded this data directory\n");
+        }
+    }
+
+    /** Whether the directory's cluster is known to have committed an enrollment of this member. */
+    public static boolean wasAccepted(DataFolder data) {
+        return Files.exists(data.file(ACCEPTED_FILE));
     }
 
     /** What the member says in the log. */
