@@ -12,6 +12,7 @@
   <description>Replicated, ordered, multi-version key-value store on Apache Ratis and RocksDB</description>
   <properties>
     <it.forks>3</it.forks>
+    <faults.groups.excluded>chaos</faults.groups.excluded>
   </properties>
   <dependencies>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
@@ -42,6 +43,7 @@
         <configuration>
           <!-- The long ones first, so that no JVM ends long before the other. -->
           <runOrder>reversealphabetical</runOrder>
+          <excludedGroups>${faults.groups.excluded}</excludedGroups>
           <!-- A server's collector and compiler options (decisions 0021 and 0026). The serial collector pauses all members
                long enough to depose a leader, and without C2, TLS gets no AES instructions. -->
           <argLine>${test.jvm.args} -XX:-UseSerialGC -XX:+UseG1GC -Xmx1536m -XX:FreqInlineSize=50 -XX:MaxInlineLevel=4 -XX:InlineSmallCode=500 -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.005 -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.005</argLine>
@@ -54,6 +56,10 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <id>chaos</id>
+      <properties><faults.groups.excluded/></properties>
+    </profile>
     <profile>
       <!-- A million seeds of the store's simulation, on all cores: mvn -pl raft-store -Psimulation test -->
       <id>simulation</id>

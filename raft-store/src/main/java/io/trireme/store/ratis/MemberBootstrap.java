@@ -4,8 +4,10 @@ import io.trireme.store.StoreException;
 import io.trireme.store.core.Command;
 import io.trireme.store.core.CommandOutcome;
 import io.trireme.store.ratis.config.StoreConfig;
+import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.files.MemberRefusedException;
+import io.trireme.store.ratis.files.RepairRecord;
 import io.trireme.store.ratis.leader.LeaderSignal;
 import io.trireme.store.ratis.membership.Admission;
 
@@ -22,8 +24,8 @@ import java.util.function.Function;
 
 /**
  * Brings a member into its group and has the group remember with which data folder: first the
- * {@link Admission} of one with an empty folder, then its enrollment in the log. Ends when both are
- * done.
+ * {@link Admission} of one with an empty folder, then its enrollment in the log. A member that
+ * repairs itself runs {@link Rejoin} instead.
  */
 final class MemberBootstrap implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberBootstrap.class);
@@ -75,7 +77,14 @@ final class MemberBootstrap implements AutoCloseable {
 
     private void run() {
         try {
-            if (admitted()) {
+            DataFolder folder = DataFolder.existing(config.dataFolder());
+            Optional<RepairRecord> repair =
+                    RepairRecord.find(folder)
+                            .filter(found -> found.stage() != RepairRecord.Stage.DONE);
+            if (repair.isPresent()) {
+                new Rejoin(config, folder, closed)
+                        .run(repair.get(), () -> isEnrolled(member.enrollment()));
+            } else if (admitted()) {
                 enroll();
             }
         } catch (InterruptedException e) {
@@ -102,11 +111,11 @@ final class MemberBootstrap implements AutoCloseable {
                     return true;
                 }
                 case LOST -> {
-                    onFault.accept(refused("its data is lost: it was a member before"));
+                    onFault.accept(refused("its data is lost: it was a member before", true));
                     return false;
                 }
                 case REMOVED -> {
-                    onFault.accept(refused("the cluster is running without it"));
+                    onFault.accept(refused("the cluster is running without it", false));
                     return false;
                 }
                 case UNKNOWN -> {
@@ -139,10 +148,11 @@ final class MemberBootstrap implements AutoCloseable {
                                                 "data directory is empty; waiting for a peer before bootstrapping"));
     }
 
-    private MemberRefusedException refused(String why) {
+    private MemberRefusedException refused(String why, boolean dataLost) {
         return new MemberRefusedException(
                 "member %s has an empty data directory (%s), and %s; remove it from the cluster if it is still a member, start it with join: true, and add it again"
-                        .formatted(config.self(), config.dataFolder(), why));
+                        .formatted(config.self(), config.dataFolder(), why),
+                dataLost);
     }
 
     private void enroll() throws InterruptedException {

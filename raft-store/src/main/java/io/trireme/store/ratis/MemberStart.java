@@ -9,6 +9,7 @@ import io.trireme.store.ratis.files.Enrollment;
 import io.trireme.store.ratis.files.LogLock;
 import io.trireme.store.ratis.files.MemberStartException;
 import io.trireme.store.ratis.files.RaftFiles;
+import io.trireme.store.ratis.files.RepairRecord;
 import io.trireme.store.ratis.files.Snapshots;
 import io.trireme.store.ratis.files.StartFailure;
 import io.trireme.store.ratis.files.StoredPeers;
@@ -38,7 +39,7 @@ record MemberStart(
         Path log,
         boolean hasLog) {
 
-    private static final String REMEDY =
+    static final String REMEDY =
             "; replace this member (trireme store member --help), or restore a backup";
 
     /**
@@ -49,7 +50,7 @@ record MemberStart(
      * @throws MemberStartException if the member's address is in use
      */
     static MemberStart inspect(StoreConfig config, DataFolder folder) {
-        Path log = folder.raft().resolve(PeerProtocol.groupId(config).getUuid().toString());
+        Path log = logOf(config, folder);
         boolean hasLog = RaftFiles.exist(log);
         // The files of a member that runs would look damaged.
         try (var _ = hasLog ? LogLock.take(folder, log) : null) {
@@ -65,6 +66,15 @@ record MemberStart(
         } catch (IOException e) {
             throw StartFailure.explain(config, folder, e);
         }
+    }
+
+    static Path logOf(StoreConfig config, DataFolder folder) {
+        return folder.raft().resolve(PeerProtocol.groupId(config).getUuid().toString());
+    }
+
+    /** Whether the member waits for an operator to add it. */
+    boolean awaitsOperator() {
+        return enrollment.joins() && RepairRecord.find(folder).isEmpty();
     }
 
     private void requireWhole() throws IOException {

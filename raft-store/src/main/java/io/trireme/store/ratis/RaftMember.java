@@ -153,7 +153,7 @@ final class RaftMember implements AutoCloseable {
             if (!start.hasLog() && !start.waits()) {
                 start.enrollment().keepTakingPart(folder);
             }
-            if (start.enrollment().joins()) {
+            if (start.awaitsOperator()) {
                 LOG.atInfo()
                         .addKeyValue("member", config.self())
                         .log("waiting to join; add this member with `trireme store member add`");

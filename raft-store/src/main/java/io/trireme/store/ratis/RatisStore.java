@@ -1,5 +1,6 @@
 package io.trireme.store.ratis;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 
@@ -47,6 +48,7 @@ import io.trireme.store.ratis.files.DataDisk;
 import io.trireme.store.ratis.files.DataFolder;
 import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.DiskFullException;
+import io.trireme.store.ratis.files.LastRepair;
 import io.trireme.store.ratis.leader.EntryDelivery;
 import io.trireme.store.ratis.leader.LeaderHistory;
 import io.trireme.store.ratis.leader.Proposer;
@@ -67,6 +69,7 @@ import org.slf4j.LoggerFactory;
 
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -104,6 +107,7 @@ public final class RatisStore implements Store {
     private final MaintenanceLoop logRetention;
     private final DataFolder folder;
     private final DataDisk disk;
+    private final Optional<Instant> lastRepair;
     private final VersionUpgrade upgrade;
     private final MaintenanceLoop versionWatch;
     private final MemberBootstrap participation;
@@ -129,8 +133,8 @@ public final class RatisStore implements Store {
     }
 
     private static RatisStore open(StoreConfig config, DataDisk disk, MetricRegistry metrics) {
-        DataFolder folder = DataFolder.open(config);
-        var start = MemberStart.inspect(config, folder);
+        var start = SelfRepair.prepare(config, InstantSource.system());
+        DataFolder folder = start.folder();
         RocksRows rows = RocksRows.open(folder.state(), folder.library(), config.limits());
         try {
             return new RatisStore(start, disk, rows, metrics);
@@ -144,6 +148,9 @@ public final class RatisStore implements Store {
         this.config = start.config();
         this.folder = start.folder();
         this.disk = disk;
+        this.lastRepair = LastRepair.find(folder);
+        Gauge<Long> repaired = () -> lastRepair().map(Instant::getEpochSecond).orElse(0L);
+        registry.gauge("trireme_store_last_repair_timestamp_seconds", () -> repaired);
         this.serving = new ServingState(config.self(), disk);
         this.rows = rows;
         this.own = new OwnRows(rows, serving, this::onFault);
@@ -439,6 +446,11 @@ public final class RatisStore implements Store {
      */
     public CompletableFuture<Void> ping(String id) {
         return member.ping(id);
+    }
+
+    /** Returns the start of this member's last self-repair. */
+    public Optional<Instant> lastRepair() {
+        return lastRepair;
     }
 
     /** Returns the members' health. It never blocks, and needs neither the disk nor a quorum. */

@@ -94,6 +94,11 @@ public record StoreConfig(
         return MEMBER_ID.matcher(id).matches();
     }
 
+    /** Whether self-repair applies. A member that waits to be added is in an operator's hands. */
+    public boolean repairsItself() {
+        return upkeep.repair().isPresent() && !joins;
+    }
+
     public StoreConfig withDataFolder(Path folder) {
         return new StoreConfig(
                 clusterId, self, peers, folder, tls, limits, timeouts, upkeep, joins, clientUrl);

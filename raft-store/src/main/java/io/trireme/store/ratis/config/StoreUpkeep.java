@@ -14,9 +14,13 @@ import java.util.Optional;
  *
  * @param versionDelay how long this member must have run before an upgraded cluster raises its
  *     version automatically; empty for never
+ * @param repair how this member replaces itself if its data is damaged or lost; empty for never
  */
 public record StoreUpkeep(
-        SpaceQuota quota, HistoryRetention retention, Optional<Duration> versionDelay) {
+        SpaceQuota quota,
+        HistoryRetention retention,
+        Optional<Duration> versionDelay,
+        Optional<StoreRepair> repair) {
 
     /** The defaults of etcd: a quota of 2 GiB, and no automatic compaction until usage nears it. */
     public static final StoreUpkeep DEFAULT =
@@ -26,6 +30,12 @@ public record StoreUpkeep(
         requireNonNull(quota, "quota");
         requireNonNull(retention, "retention");
         requireNonNull(versionDelay, "versionDelay");
+        requireNonNull(repair, "repair");
+    }
+
+    public StoreUpkeep(
+            SpaceQuota quota, HistoryRetention retention, Optional<Duration> versionDelay) {
+        this(quota, retention, versionDelay, Optional.empty());
     }
 
     public StoreUpkeep(SpaceQuota quota, HistoryRetention retention) {

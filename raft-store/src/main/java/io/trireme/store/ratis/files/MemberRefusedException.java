@@ -7,7 +7,21 @@ package io.trireme.store.ratis.files;
 public final class MemberRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    private final boolean dataLost;
+
     public MemberRefusedException(String message) {
+        this(message, false);
+    }
+
+    public MemberRefusedException(String message, boolean dataLost) {
         super(message);
+        this.dataLost = dataLost;
+    }
+
+    /**
+     * Whether it is still a member but started with an empty directory, so it has served nothing.
+     */
+    public boolean isDataLost() {
+        return dataLost;
     }
 }

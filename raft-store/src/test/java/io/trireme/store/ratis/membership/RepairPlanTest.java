@@ -1,0 +1,69 @@
+package io.trireme.store.ratis.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.trireme.store.Members;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+class RepairPlanTest {
+    private static Members.Member member(String id, boolean learner) {
+        return new Members.Member(id, id + ":2380", Optional.empty(), learner);
+    }
+
+    /** Voters with one letter each; "a" leads. */
+    private static GroupView group(String voters, String... silent) {
+        return new GroupView(
+                "a",
+                voters.chars().mapToObj(id -> member(Character.toString(id), false)).toList(),
+                Set.of(silent),
+                Map.of());
+    }
+
+    @Test
+    void silentMemberLeavesAHealthyQuorum() {
+        assertEquals(
+                new RepairPlan.Change(group("ab").members()),
+                RepairPlan.leave(group("abc", "c"), "c", false, false));
+    }
+
+    @Test
+    void removalNeedsAQuorumOfTheCurrentVoters() {
+        assertEquals(RepairPlan.noQuorum(), RepairPlan.leave(group("ab", "b"), "b", false, false));
+        assertEquals(
+                RepairPlan.noQuorum(), RepairPlan.leave(group("abc", "b", "c"), "c", false, false));
+        assertEquals(
+                RepairPlan.noQuorum(),
+                RepairPlan.leave(group("abcd", "c", "d"), "d", false, false));
+    }
+
+    @Test
+    void liveMemberOfTheSameNameIsNotRemoved() {
+        assertInstanceOf(
+                RepairPlan.Wait.class, RepairPlan.leave(group("abc", "c"), "c", true, false));
+        assertInstanceOf(RepairPlan.Wait.class, RepairPlan.leave(group("abc"), "a", false, false));
+    }
+
+    @Test
+    void removalByAnOperatorStopsEveryStep() {
+        assertInstanceOf(RepairPlan.Stop.class, RepairPlan.leave(group("ab"), "c", false, false));
+        assertInstanceOf(
+                RepairPlan.Stop.class, RepairPlan.add(group("ab"), member("c", false), false));
+        assertInstanceOf(
+                RepairPlan.Stop.class, RepairPlan.promote(group("ab"), member("c", false)));
+    }
+
+    @Test
+    void memberReturnsAsALearnerWhileAnotherVoterIsDown() {
+        RepairPlan plan = RepairPlan.add(group("abcd", "d"), member("e", false), true);
+
+        assertEquals(
+                member("e", true),
+                assertInstanceOf(RepairPlan.Change.class, plan).members().getLast());
+    }
+}
