@@ -257,3 +257,13 @@ tests:
         exp_alerts:
           - exp_labels: {instance: bad, name: scheduler, severity: page}
             exp_annotations: {summary: "The scheduler on bad holds its Lease and gets no work done. trireme status shows the cause."}
+  - interval: 1m
+    input_series:
+      - {series: 'trireme_store_last_repair_timestamp_seconds{instance="bad"}', values: 60x30}
+      - {series: 'trireme_store_last_repair_timestamp_seconds{instance="good"}', values: 0x30}
+    alert_rule_test:
+      - alertname: TriremeServerRepaired
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {instance: bad, severity: ticket}
+            exp_annotations: {summary: "bad replaced its damaged or lost data. Check its log and disk: see Self-repair in docs/operations.md."}

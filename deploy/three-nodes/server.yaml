@@ -94,6 +94,10 @@ etcd-bind: 127.0.0.1:2379
 # rolled back. With never, it waits for `trireme upgrade finish`.
 # upgrade-finish-after: 10m
 
+# A server with damaged or lost data copies it again from a healthy quorum, at most once per interval.
+# self-repair: true
+# self-repair-interval: 1h
+
 # Scheduled backups: the directory (default: `backups` beside data-dir), the interval (0 switches them off), and
 # how many this server keeps.
 # backup-dir: /var/lib/trireme/backups

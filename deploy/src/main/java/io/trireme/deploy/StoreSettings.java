@@ -1,11 +1,13 @@
 package io.trireme.deploy;
 
+import io.trireme.deploy.config.RepairSettings;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SpaceSettings;
 import io.trireme.deploy.config.UpgradeSettings;
 import io.trireme.store.core.HistoryRetention;
 import io.trireme.store.core.SpaceQuota;
 import io.trireme.store.ratis.config.StoreConfig;
+import io.trireme.store.ratis.config.StoreRepair;
 import io.trireme.store.ratis.config.StoreTls;
 import io.trireme.store.ratis.config.StoreUpkeep;
 
@@ -30,7 +32,7 @@ public final class StoreSettings {
                                         config.raftCa(),
                                         config.raftCertificate(),
                                         config.raftKey()))
-                        .with(upkeep(config.space(), config.upgrade()));
+                        .with(upkeep(config.space(), config.upgrade(), config.repair()));
         return config.join() ? member.joining(door(config)) : member;
     }
 
@@ -40,13 +42,19 @@ public final class StoreSettings {
                 .map(address -> "https://" + address);
     }
 
-    private static StoreUpkeep upkeep(SpaceSettings space, UpgradeSettings upgrade) {
+    private static StoreUpkeep upkeep(
+            SpaceSettings space, UpgradeSettings upgrade, RepairSettings repair) {
         Optional<HistoryRetention> byAge =
                 space.historyAge().map(age -> new HistoryRetention.Age(age.toMillis()));
         HistoryRetention retention =
                 byAge.or(() -> space.historyRevisions().map(HistoryRetention.Revisions::new))
                         .orElseGet(HistoryRetention.Everything::new);
         return new StoreUpkeep(
-                new SpaceQuota(space.quotaBytes()), retention, upgrade.finishAfter());
+                new SpaceQuota(space.quotaBytes()),
+                retention,
+                upgrade.finishAfter(),
+                repair.enabled()
+                        ? Optional.of(new StoreRepair(repair.interval()))
+                        : Optional.empty());
     }
 }

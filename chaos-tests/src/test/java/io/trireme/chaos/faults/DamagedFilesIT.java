@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 
 /**
  * Files of a server that was killed are torn or have a bit flipped: it cuts off what it may, else
- * refuses to start and says which file; the others go on.
+ * refuses to start and says which file; the others go on. Self-repair is off.
  */
 @Tag("chaos")
 final class DamagedFilesIT {
@@ -135,7 +135,7 @@ final class DamagedFilesIT {
             String name, String victim, Path file, Harm harm) throws Exception {
         var cluster = servers.cluster();
         var damage = harm.to(file);
-        cluster.start(victim);
+        cluster.start(victim, "--self-repair=false");
         var end = cluster.awaitEnd(victim, LIMIT);
         System.out.printf("%s: ended with %d: %s%n", name, end.exit(), end.err().strip());
         assertEquals(EXIT_DAMAGED, end.exit(), end::describe);

@@ -4,6 +4,7 @@ import io.trireme.apiserver.http.ServerStartException;
 import io.trireme.deploy.ControlPlane;
 import io.trireme.deploy.HeapWatch;
 import io.trireme.deploy.RoleStoppedException;
+import io.trireme.deploy.StoreSettings;
 import io.trireme.deploy.TokenSigning;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ConfigException;
@@ -18,6 +19,7 @@ import io.trireme.store.ratis.files.DataFolderException;
 import io.trireme.store.ratis.files.DiskFullException;
 import io.trireme.store.ratis.files.MemberRemovedException;
 import io.trireme.store.ratis.files.MemberStartException;
+import io.trireme.store.ratis.files.RepairableFault;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +39,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Runs one server in the foreground. */
 @Command(
@@ -61,6 +65,8 @@ public final class ServerCommand implements Callable<Integer> {
 
     private static final String PORT_ADVICE =
             "; stop the process that listens there, or choose another port in the configuration";
+
+    private final AtomicReference<ControlPlane> running = new AtomicReference<>();
 
     @Spec private CommandSpec spec;
 
@@ -94,9 +100,8 @@ public final class ServerCommand implements Callable<Integer> {
         if (config.etcd().isPresent()) {
             requireResolvable("etcd-bind", config.etcd().get().bind());
         }
-        ControlPlane controlPlane;
         try {
-            controlPlane = ControlPlane.open(config, InstantSource.system(), new SecureRandom());
+            open(config);
         } catch (DataFolderException
                 | DiskFullException
                 | MemberStartException
@@ -107,12 +112,47 @@ public final class ServerCommand implements Callable<Integer> {
             log.atError().addKeyValue("reason", why).log("server did not start");
             return exitCode(e);
         }
-        // A member whose state is in doubt must not answer another request.
-        var _ = controlPlane.fault().thenAccept(this::end);
         HeapWatch.start();
         IdleMemory.start();
-        Foreground.run(controlPlane);
+        Foreground.run(this::closeRunning);
         return 0;
+    }
+
+    private void open(ServerConfig config) throws IOException {
+        var controlPlane = ControlPlane.open(config, InstantSource.system(), new SecureRandom());
+        running.set(controlPlane);
+        boolean repairs = StoreSettings.of(config).repairsItself();
+        var _ = controlPlane.fault().thenAccept(fault -> onFault(fault, config, repairs));
+    }
+
+    private void onFault(Throwable fault, ServerConfig config, boolean repairs) {
+        if (repairs && RepairableFault.isLostData(fault)) {
+            Thread.ofPlatform().name("server-reopen").daemon(false).start(() -> reopen(config));
+        } else {
+            // A member whose state is in doubt must not answer another request.
+            end(fault, repairs && RepairableFault.isDamagedState(fault) ? 1 : exitCode(fault));
+        }
+    }
+
+    /**
+     * A repair begins only when the store opens. A server without data has served nothing, so it
+     * need not exit first.
+     */
+    private void reopen(ServerConfig config) {
+        try {
+            if (closeRunning()) {
+                open(config);
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            end(e, exitCode(e));
+        }
+    }
+
+    /** Returns false if another thread has closed the server. */
+    private boolean closeRunning() {
+        var controlPlane = Optional.ofNullable(running.getAndSet(null));
+        controlPlane.ifPresent(ControlPlane::close);
+        return controlPlane.isPresent();
     }
 
     /** No fault of the configuration: after a power failure the names' server may start later. */
@@ -129,14 +169,14 @@ public final class ServerCommand implements Callable<Integer> {
                 && String.valueOf(cause.getMessage()).contains("in use");
     }
 
-    private void end(Throwable fault) {
+    private void end(Throwable fault, int exitCode) {
         var err = spec.commandLine().getErr();
         err.println("trireme: the server is exiting: " + fault.getMessage());
         err.flush();
         if (!(fault instanceof MemberRemovedException)) {
             log.atError().setCause(fault).log("fatal error; the server is exiting");
         }
-        Runtime.getRuntime().halt(exitCode(fault));
+        Runtime.getRuntime().halt(exitCode);
     }
 
     /** Whether it helps to start again: at once, when there is room, or not at all. */

@@ -77,7 +77,8 @@ public record ServerConfig(
         boolean metricsServer,
         SchedulerSettings scheduler,
         AuditSettings audit,
-        AuthenticationSettings authentication) {
+        AuthenticationSettings authentication,
+        RepairSettings repair) {
 
     public static final String SERVICE_CIDR_DEFAULT = "10.0.0.0/24";
 
@@ -136,6 +137,70 @@ public record ServerConfig(
                 apiBind,
                 Stream.concat(members.values().stream(), Stream.of(apiAdvertise)),
                 network);
+    }
+
+    /** With the default self-repair. */
+    public ServerConfig(
+            String name,
+            String clusterId,
+            Path dataDir,
+            Path pkiDir,
+            SortedMap<String, HostPort> members,
+            boolean join,
+            HostPort apiBind,
+            HostPort apiAdvertise,
+            int apiConnectionsMax,
+            SpaceSettings space,
+            BackupSettings backups,
+            OutgoingSettings outgoing,
+            Optional<EtcdDoor> etcd,
+            Optional<Path> tokenFile,
+            Optional<Path> authorizationConfig,
+            TokenSettings tokens,
+            String serviceCidr,
+            NetworkConfig network,
+            VirtualIpSettings virtualIp,
+            boolean allowPrivileged,
+            Set<FeatureGate> features,
+            LeaseTimes leases,
+            EncryptionSettings encryption,
+            UpgradeSettings upgrade,
+            ControllerSettings controllers,
+            boolean metricsServer,
+            SchedulerSettings scheduler,
+            AuditSettings audit,
+            AuthenticationSettings authentication) {
+        this(
+                name,
+                clusterId,
+                dataDir,
+                pkiDir,
+                members,
+                join,
+                apiBind,
+                apiAdvertise,
+                apiConnectionsMax,
+                space,
+                backups,
+                outgoing,
+                etcd,
+                tokenFile,
+                authorizationConfig,
+                tokens,
+                serviceCidr,
+                network,
+                virtualIp,
+                allowPrivileged,
+                features,
+                leases,
+                encryption,
+                upgrade,
+                controllers,
+                metricsServer,
+                scheduler,
+                audit,
+                authentication,
+                RepairSettings.DEFAULT);
     }
 
     /** With the built-in scheduler and its default profile. */
@@ -275,7 +340,8 @@ public record ServerConfig(
                         !settings.flag("disable-metrics-server"),
                         SchedulerSettings.load(settings),
                         AuditSettings.load(settings),
-                        AuthenticationSettings.load(settings));
+                        AuthenticationSettings.load(settings),
+                        RepairSettings.load(settings));
         settings.refuseUnknown();
         return config;
     }

@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import io.trireme.deploy.pki.CertificateAuthority;
 import io.trireme.store.StoreSpace;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.List;
 /** Conditions that do no harm yet, and will unless an operator acts. Pure. */
 final class ClusterWarnings {
     private static final double USAGE_WARNING = 0.8;
+    private static final Duration REPAIR_WARNING = Duration.ofDays(1);
 
     private ClusterWarnings() {}
 
@@ -32,6 +34,10 @@ final class ClusterWarnings {
                     warnings.add(
                             "the last backup of %s failed; see its log".formatted(server.name()));
                 }
+                details.lastRepair()
+                        .filter(start -> start.plus(REPAIR_WARNING).isAfter(view.time()))
+                        .ifPresent(
+                                start -> warnings.add(repair(server.name(), start, view.time())));
                 known = true;
                 scheduled |= details.backups().scheduled();
             }
@@ -46,6 +52,11 @@ final class ClusterWarnings {
                             .formatted(100 * space.inUseBytes() / space.quotaBytes()));
         }
         return warnings;
+    }
+
+    private static String repair(String server, Instant start, Instant now) {
+        return "%s began a self-repair %s ago, because its data was damaged or lost; check its log and disk"
+                .formatted(server, Times.age(start, now));
     }
 
     private static String expiry(String server, Instant end, Instant now) {

@@ -109,7 +109,8 @@ public final class OwnReport {
                 new ServerReport.Backups(
                         backups.isScheduled(), backups.isFailing(), backups.findLast()),
                 writes(),
-                Optional.of(health()));
+                Optional.of(health()),
+                store.lastRepair());
     }
 
     HealthFindings health() {

@@ -38,6 +38,7 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
     /**
      * @param notReady the failing checks of {@code /readyz}; empty if it is ready
      * @param health empty from an older server
+     * @param lastRepair the start of its last self-repair
      */
     record Details(
             String release,
@@ -48,7 +49,8 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
             Certificates certificates,
             Backups backups,
             WriteRates writes,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HealthFindings> health) {}
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HealthFindings> health,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> lastRepair) {}
 
     /**
      * @param scheduler whether it runs the built-in scheduler

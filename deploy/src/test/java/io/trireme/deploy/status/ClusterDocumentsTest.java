@@ -378,6 +378,17 @@ final class ClusterDocumentsTest {
     }
 
     @Test
+    void selfRepairIsAWarningForOneDay() {
+        cluster.server("s2").lastRepair = Optional.of(TestView.START.minus(Duration.ofHours(23)));
+        cluster.server("s3").lastRepair = Optional.of(TestView.START.minus(Duration.ofHours(25)));
+
+        assertEquals(
+                List.of(
+                        "s2 began a self-repair 23h ago, because its data was damaged or lost; check its log and disk"),
+                Availability.of(document()).warnings());
+    }
+
+    @Test
     void statusCommandShowsFailuresLevelAndWarnings() {
         cluster.server("s1").backups = new Backups(true, false, Optional.of(TestView.START));
         cluster.server("s3").backups = new Backups(true, true, Optional.empty());

@@ -50,6 +50,7 @@ final class TestView {
         Backups backups = new Backups(true, false, Optional.empty());
         WriteRates writes = WriteRates.NONE;
         Optional<HealthFindings> health = Optional.empty();
+        Optional<Instant> lastRepair = Optional.empty();
 
         ServerReport report(String name) {
             var details =
@@ -62,7 +63,8 @@ final class TestView {
                             certificates,
                             backups,
                             writes,
-                            health);
+                            health,
+                            lastRepair);
             return new ServerReport(
                     name,
                     version,
