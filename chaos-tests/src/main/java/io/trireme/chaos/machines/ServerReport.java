@@ -48,6 +48,23 @@ public final class ServerReport implements AutoCloseable {
         return transport.call(call);
     }
 
+    /** The JSON document from which {@code trireme status} takes its warnings. */
+    public String clusterStatus() throws InterruptedException {
+        return new String(get("/trireme/v1/cluster").body(), UTF_8);
+    }
+
+    /** The start of its last self-repair; the epoch if there was none. */
+    public Instant lastRepair() throws InterruptedException {
+        String name = "trireme_store_last_repair_timestamp_seconds ";
+        String sample =
+                new String(get("/metrics").body(), UTF_8)
+                        .lines()
+                        .filter(line -> line.startsWith(name))
+                        .findFirst()
+                        .orElseThrow();
+        return Instant.ofEpochSecond((long) Double.parseDouble(sample.substring(name.length())));
+    }
+
     private ApiResponse get(String path) throws InterruptedException {
         var response = transport.call(ApiCall.get(path));
         if (!response.success()) {

@@ -1,5 +1,7 @@
 package io.trireme.chaos.faults;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.trireme.chaos.machines.FsyncDelay;
 import io.trireme.chaos.machines.Network;
 import io.trireme.chaos.machines.SkewedClock;
@@ -24,6 +26,7 @@ final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterA
     private final Map<String, SkewedClock> clocks = new TreeMap<>();
     private final Map<String, FsyncDelay> fsyncs = new TreeMap<>();
     private StoreCluster cluster;
+    private boolean expectsRepairs;
 
     /** What is done to servers before their first start. */
     interface Preparation {
@@ -37,6 +40,11 @@ final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterA
 
     static FaultCluster on(Network network) {
         return new FaultCluster(network, _ -> {});
+    }
+
+    /** Servers may repair themselves. In all other clusters that fails the test. */
+    static FaultCluster withRepairs() {
+        return new FaultCluster(Network.LOOPBACK, servers -> servers.expectsRepairs = true);
     }
 
     /** Each server has a clock that can be set. */
@@ -117,13 +125,23 @@ final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterA
 
     @Override
     public void afterEach(ExtensionContext context) throws IOException {
-        if (context.getExecutionException().isPresent()) {
+        // A repair would hide the damage that a crash or a power cut must not cause.
+        List<String> repaired = expectsRepairs ? List.of() : repairedServers();
+        if (context.getExecutionException().isPresent() || !repaired.isEmpty()) {
             cluster.copyLogs(
                     Path.of(
                             "target/cluster-logs",
                             context.getRequiredTestClass().getSimpleName(),
                             context.getRequiredTestMethod().getName()));
         }
+        assertEquals(List.of(), repaired, "servers that repaired themselves");
+    }
+
+    /** Reads the record beside the data directory, which a wipe or a power cut does not reach. */
+    List<String> repairedServers() {
+        return cluster.servers().stream()
+                .filter(server -> Files.exists(cluster.folder(server).resolve("data.last-repair")))
+                .toList();
     }
 
     @Override
