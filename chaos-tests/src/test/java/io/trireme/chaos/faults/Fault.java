@@ -13,6 +13,9 @@ import java.util.List;
 record Fault(Act begin, Act end) {
     private static final Act NOTHING = () -> {};
 
+    /** Longer than any fault lasts. */
+    private static final Duration STALL = Duration.ofHours(1);
+
     interface Act {
         void run() throws IOException, InterruptedException;
     }
@@ -26,6 +29,9 @@ record Fault(Act begin, Act end) {
             case KILL_ONE -> kill(cluster, List.of(one));
             case KILL_TWO -> kill(cluster, List.of(one, plan.other()));
             case KILL_ALL -> kill(cluster, plan.servers());
+            case POWER_CUT_ONE -> powerCut(cluster, plan, 1);
+            case POWER_CUT_TWO -> powerCut(cluster, plan, 2);
+            case POWER_CUT_ALL -> powerCut(cluster, plan, plan.servers().size());
             case STOP -> new Fault(() -> cluster.pause(one), () -> cluster.resume(one));
             case CUT_OFF -> {
                 var ways = new ArrayList<>(toAll(cluster, one));
@@ -39,10 +45,12 @@ record Fault(Act begin, Act end) {
                             cluster,
                             List.of(new Way(one, plan.other()), new Way(plan.other(), one)));
             case ONE_WAY -> partition(cluster, List.of(new Way(one, plan.other())));
-            case SLOW_FSYNC ->
+            case HALF_OPEN ->
                     new Fault(
-                            () -> servers.fsync(one).set(plan.amount()),
-                            () -> servers.fsync(one).set(Duration.ZERO));
+                            () -> cluster.filterPeers(one, "tcp dport $raft drop"),
+                            () -> cluster.filterPeers(one));
+            case STALLED_DISK -> delayFsync(servers, one, STALL);
+            case SLOW_FSYNC -> delayFsync(servers, one, plan.amount());
             case CLOCK ->
                     new Fault(
                             () -> servers.clock(one).set(plan.amount()),
@@ -68,6 +76,20 @@ record Fault(Act begin, Act end) {
                         cluster.start(victim);
                     }
                 });
+    }
+
+    /** The fault's length follows from the plan's seed, and so serves as the disks' seed. */
+    private static Fault powerCut(StoreCluster cluster, PlannedFault plan, int count) {
+        List<String> victims = plan.servers().subList(0, count);
+        return new Fault(
+                () -> cluster.cutPower(victims, plan.length().toMillis()),
+                kill(cluster, victims).end());
+    }
+
+    private static Fault delayFsync(FaultCluster servers, String victim, Duration delay) {
+        return new Fault(
+                () -> servers.fsync(victim).set(delay),
+                () -> servers.fsync(victim).set(Duration.ZERO));
     }
 
     private static void moveLeader(Operator operator, StoreCluster cluster, List<String> choice)

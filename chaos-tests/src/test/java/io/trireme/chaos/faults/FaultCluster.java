@@ -72,6 +72,17 @@ final class FaultCluster implements BeforeAllCallback, AfterEachCallback, AfterA
                 });
     }
 
+    /** As {@link #withAll}, on disks that can lose power. */
+    static FaultCluster withAllOnPowerCutDisks() {
+        return new FaultCluster(
+                Network.NAMESPACES,
+                servers -> {
+                    servers.addClocks();
+                    servers.addFsyncDelays();
+                    servers.addDisks();
+                });
+    }
+
     private void addDisks() throws IOException {
         for (String server : cluster.servers()) {
             cluster.mountPowerCutDisk(server);

@@ -34,10 +34,10 @@ final class FaultPlanTest {
     void whatASeedGivesStays() {
         assertEquals(
                 List.of(
-                        "SIGSTOP of server-2",
-                        "the leadership goes to server-1 or server-2 and on",
-                        "kill -9 of server-1 and server-2",
-                        "server-3 is removed and replaced by an empty one"),
+                        "the clock of server-3 is set by 5130.00 s",
+                        "nothing comes from server-2",
+                        "power cut of server-1, server-3, server-2",
+                        "kill -9 of server-3, server-1, server-2"),
                 plan(4711, 4).stream().map(PlannedFault::words).toList());
     }
 

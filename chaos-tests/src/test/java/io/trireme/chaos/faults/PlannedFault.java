@@ -31,12 +31,17 @@ record PlannedFault(
             case KILL_ONE -> "kill -9 of " + one();
             case KILL_TWO -> "kill -9 of " + one() + " and " + other();
             case KILL_ALL -> "kill -9 of " + String.join(", ", servers);
+            case POWER_CUT_ONE -> "power cut of " + one();
+            case POWER_CUT_TWO -> "power cut of " + one() + " and " + other();
+            case POWER_CUT_ALL -> "power cut of " + String.join(", ", servers);
             case STOP -> "SIGSTOP of " + one();
             case CUT_OFF -> one() + " is cut off";
             case DEAF -> "nothing reaches " + one();
             case MUTE -> "nothing comes from " + one();
             case BRIDGE -> one() + " and " + other() + " do not see each other";
             case ONE_WAY -> "nothing goes from " + one() + " to " + other();
+            case HALF_OPEN -> "packets to the peer port of " + one() + " are dropped";
+            case STALLED_DISK -> "the disk of " + one() + " stalls";
             case SLOW_FSYNC ->
                     "fsync of " + one() + " takes " + FaultScenario.seconds(amount) + " more";
             case CLOCK -> "the clock of " + one() + " is set by " + FaultScenario.seconds(amount);

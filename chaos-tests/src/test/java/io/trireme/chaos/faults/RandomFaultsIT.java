@@ -23,7 +23,7 @@ final class RandomFaultsIT {
     private static final Duration TIME = Duration.ofMinutes(1);
     private static final Duration ROUND = Duration.ofSeconds(60);
 
-    @RegisterExtension static final FaultCluster servers = FaultCluster.withAll();
+    @RegisterExtension static final FaultCluster servers = FaultCluster.withAllOnPowerCutDisks();
 
     private final InstantSource clock = InstantSource.system();
     private final RandomFaultsReport report = new RandomFaultsReport(clock.instant());
