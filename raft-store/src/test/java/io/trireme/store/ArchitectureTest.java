@@ -10,6 +10,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
+import java.lang.reflect.AccessibleObject;
+
 @AnalyzeClasses(
         packages = "io.trireme.store",
         importOptions = {
@@ -162,6 +164,15 @@ class ArchitectureTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("io.trireme.store.ratis");
+
+    @ArchTest
+    static final ArchRule reflectionIsInOnePackage =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackage("io.trireme.store.ratis.reflect")
+                    .should()
+                    .dependOnClassesThat()
+                    .areAssignableTo(AccessibleObject.class);
 
     @ArchTest
     static final ArchRule thePartsOfAMemberFormNoCircle =

@@ -1,5 +1,7 @@
 package io.trireme.store.ratis.files;
 
+import io.trireme.store.ratis.reflect.PrivateMember;
+
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
@@ -15,7 +17,6 @@ import org.apache.ratis.util.function.CheckedRunnable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Field;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,16 +39,20 @@ final class LogHooks {
 
     /** Opens the log one step before Ratis would. */
     static RaftLog openLog(RaftServer.Division division) {
-        return (RaftLog) ((Supplier<?>) get(get(division, "state"), "log")).get();
+        return (RaftLog)
+                ((Supplier<?>)
+                                PrivateMember.LOG_SUPPLIER.get(
+                                        PrivateMember.SERVER_STATE.get(division)))
+                        .get();
     }
 
     /** The log worker is idle, and its queue publishes the new values with the first task. */
     void install(RaftServer.Division division, RaftStorage storage) {
         RaftLog log = division.getRaftLog();
-        Object worker = get(log, "fileLogWorker");
-        set(worker, "flushIndex", new FlushIndex(log.getFlushIndex()));
-        set(worker, "raftLogMetrics", new TaskTimers(division.getMemberId()));
-        set(log, "storage", new VoteStorage(storage));
+        Object worker = PrivateMember.LOG_WORKER.get(log);
+        PrivateMember.FLUSH_INDEX.set(worker, new FlushIndex(log.getFlushIndex()));
+        PrivateMember.WORKER_METRICS.set(worker, new TaskTimers(division.getMemberId()));
+        PrivateMember.LOG_STORAGE.set(log, new VoteStorage(storage));
     }
 
     private void run(CheckedRunnable<IOException> step) {
@@ -167,27 +172,5 @@ final class LogHooks {
             Closing.logged(durable);
             storage.close();
         }
-    }
-
-    private static Object get(Object owner, String name) {
-        try {
-            return field(owner, name).get(owner);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot read Ratis' field " + name, e);
-        }
-    }
-
-    private static void set(Object owner, String name, Object value) {
-        try {
-            field(owner, name).set(owner, value);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot replace Ratis' field " + name, e);
-        }
-    }
-
-    private static Field field(Object owner, String name) throws NoSuchFieldException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
     }
 }

@@ -146,7 +146,8 @@ public final class LeaderLoss {
             try (var socket = new Socket()) {
                 socket.connect(address, CONNECT_MILLIS);
             } catch (ConnectException e) {
-                return e.getMessage().contains("refused");
+                // The only other cause, the kernel's own timeout, takes far longer than this limit.
+                return true;
             } catch (IOException e) {
                 return false;
             }

@@ -1,13 +1,12 @@
 package io.trireme.store.ratis.leader;
 
+import io.trireme.store.ratis.reflect.PrivateMember;
+
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.AwaitToRun;
 
-import java.lang.reflect.AccessibleObject;
-import java.lang.reflect.InvocationTargetException;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -20,18 +19,18 @@ public final class LogInternals {
     /** Closes the open segment; the next entry starts a new one. */
     public static void closeSegment(RaftLog log) {
         try (var _ = ((RaftLogBase) log).writeLock()) {
-            Object cache = field(log, "cache");
-            var open = (LogSegment) call(cache, "getOpenSegment");
-            if (open != null && (boolean) call(open, "hasEntries")) {
-                call(field(log, "fileLogWorker"), "closeLogSegment", LogSegment.class, open);
-                call(cache, "rollOpenSegment", boolean.class, false);
+            Object cache = PrivateMember.LOG_CACHE.get(log);
+            var open = (LogSegment) PrivateMember.GET_OPEN_SEGMENT.call(cache);
+            if (open != null && (boolean) PrivateMember.HAS_ENTRIES.call(open)) {
+                PrivateMember.CLOSE_SEGMENT.call(PrivateMember.LOG_WORKER.get(log), open);
+                PrivateMember.ROLL_OPEN_SEGMENT.call(cache, false);
             }
         }
     }
 
     /** Deletes the closed segments that end at or before an index, which a snapshot must cover. */
     public static CompletableFuture<?> purge(RaftLog log, long index) {
-        return (CompletableFuture<?>) call(log, "purgeImpl", long.class, index);
+        return (CompletableFuture<?>) PrivateMember.PURGE.call(log, index);
     }
 
     /**
@@ -39,42 +38,6 @@ public final class LogInternals {
      * write lock, which that thread may be waiting for.
      */
     public static void stopCacheEviction(RaftLog log) {
-        ((AwaitToRun) field(log, "cacheEviction")).close();
-    }
-
-    private static Object field(RaftLog log, String name) {
-        try {
-            return accessible(SegmentedRaftLog.class.getDeclaredField(name)).get(log);
-        } catch (ReflectiveOperationException e) {
-            throw failure(name, e);
-        }
-    }
-
-    private static Object call(Object target, String name) {
-        try {
-            return accessible(target.getClass().getDeclaredMethod(name)).invoke(target);
-        } catch (ReflectiveOperationException e) {
-            throw failure(name, e);
-        }
-    }
-
-    private static Object call(Object target, String name, Class<?> type, Object argument) {
-        try {
-            return accessible(target.getClass().getDeclaredMethod(name, type))
-                    .invoke(target, argument);
-        } catch (ReflectiveOperationException e) {
-            throw failure(name, e);
-        }
-    }
-
-    private static <T extends AccessibleObject> T accessible(T member) {
-        member.setAccessible(true);
-        return member;
-    }
-
-    private static IllegalStateException failure(String name, ReflectiveOperationException cause) {
-        return cause instanceof InvocationTargetException
-                ? new IllegalStateException("Ratis failed in " + name, cause.getCause())
-                : new IllegalStateException("this version of Ratis has no " + name, cause);
+        ((AwaitToRun) PrivateMember.CACHE_EVICTION.get(log)).close();
     }
 }

@@ -1,11 +1,12 @@
 package io.trireme.store.ratis.leader;
 
+import io.trireme.store.ratis.reflect.PrivateMember;
+
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -38,23 +39,20 @@ public final class ServerShutdown {
             }
         } catch (IOException e) {
             LOG.debug("the member is in no group, so it has no apply thread", e);
-        } catch (InterruptedException | ReflectiveOperationException | RuntimeException e) {
+        } catch (InterruptedException | RuntimeException e) {
             LOG.warn("cannot watch the apply thread during the shutdown", e);
         }
     }
 
     @SuppressWarnings("unchecked")
-    private static void stopApplyingIfFailed(RaftServer.Division division)
-            throws ReflectiveOperationException {
-        Object updater = ((Supplier<?>) get(get(division, "state"), "stateMachineUpdater")).get();
-        if (get(updater, "state").toString().equals("EXCEPTION")) {
-            ((AtomicReference<Long>) get(updater, "stopIndex")).set(Long.MIN_VALUE);
+    private static void stopApplyingIfFailed(RaftServer.Division division) {
+        Object updater =
+                ((Supplier<?>)
+                                PrivateMember.UPDATER_SUPPLIER.get(
+                                        PrivateMember.SERVER_STATE.get(division)))
+                        .get();
+        if (PrivateMember.UPDATER_STATE.get(updater).toString().equals("EXCEPTION")) {
+            ((AtomicReference<Long>) PrivateMember.STOP_INDEX.get(updater)).set(Long.MIN_VALUE);
         }
-    }
-
-    private static Object get(Object owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(owner);
     }
 }

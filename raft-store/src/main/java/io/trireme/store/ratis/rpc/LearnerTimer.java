@@ -1,13 +1,14 @@
 package io.trireme.store.ratis.rpc;
 
+import io.trireme.store.ratis.reflect.PrivateMember;
+
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.IOUtils;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The thread in which Ratis waits for a learner's election timeout. It has no use, since a learner
@@ -47,16 +48,12 @@ final class LearnerTimer {
         }
     }
 
-    /** The threads of a member that wait for its election timeout, whatever its role. */
+    /** The thread that waits for a member's election timeout, if one runs. */
     static List<Thread> find(RaftServer.Division division) {
-        String name = division.getMemberId() + "-FollowerState";
-        ThreadGroup group = division.getThreadGroup();
-        // With room for those that start meanwhile.
-        var threads = new Thread[2 * group.activeCount()];
-        group.enumerate(threads);
-        return Arrays.stream(threads)
-                .filter(Objects::nonNull)
-                .filter(thread -> thread.getName().equals(name))
-                .toList();
+        var timer =
+                (Optional<?>)
+                        PrivateMember.GET_FOLLOWER_STATE.call(
+                                PrivateMember.GET_ROLE.call(division));
+        return timer.map(Thread.class::cast).filter(Thread::isAlive).stream().toList();
     }
 }
