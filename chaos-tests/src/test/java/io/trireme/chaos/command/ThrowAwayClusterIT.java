@@ -74,6 +74,15 @@ final class ThrowAwayClusterIT {
 
     @Test
     @Tag("chaos")
+    void greyFailuresAndAPowerCutPass() throws Exception {
+        run("", "link-half-open", "disk-stall", "disk-slow", "power-cut", "--runtime=containerd")
+                .assertEnds(0, "4 passed, 0 failed, 0 not run", "no disk sync has finished");
+
+        assertNothingIsLeft();
+    }
+
+    @Test
+    @Tag("chaos")
     void namedScenarioThatDoesNotApplyIsNotASuccess() throws Exception {
         run("", "restart", "store-kill", "--servers=1")
                 .assertEnds(3, "restart passed", "store-kill not run: it needs three servers");

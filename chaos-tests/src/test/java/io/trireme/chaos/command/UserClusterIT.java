@@ -129,6 +129,16 @@ final class UserClusterIT {
     }
 
     @Test
+    void faultThatTheStatusDoesNotReportFails() throws Exception {
+        JsonNode report =
+                runWith(Map.of("stall-disk", "true", "repair-disk", "true"), "disk-stall")
+                        .assertEnds(1, "disk-stall FAILED");
+
+        String checks = report.requiredAt("/scenarios/0/checks").toString();
+        assertTrue(checks.contains(" as healthy "), checks);
+    }
+
+    @Test
     void usersBackupIsRestoredElsewhere() throws Exception {
         runWith(Map.of("backup", trireme("store backup \"$TRIREME_CHAOS_FILE\"")), "restore")
                 .assertEnds(0, "restore passed");

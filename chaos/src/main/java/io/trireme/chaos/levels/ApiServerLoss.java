@@ -9,6 +9,7 @@ import io.trireme.chaos.targets.Target;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Level 3: every client of the kubeconfig's address moves on when its API server is lost. */
 record ApiServerLoss(Loss loss) implements Scenario {
@@ -18,8 +19,8 @@ record ApiServerLoss(Loss loss) implements Scenario {
     }
 
     @Override
-    public int level() {
-        return 3;
+    public OptionalInt level() {
+        return OptionalInt.of(3);
     }
 
     @Override

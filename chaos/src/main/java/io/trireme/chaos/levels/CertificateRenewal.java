@@ -16,6 +16,7 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 
 import javax.net.ssl.SSLSocket;
@@ -34,8 +35,8 @@ final class CertificateRenewal implements Scenario {
     }
 
     @Override
-    public int level() {
-        return 6;
+    public OptionalInt level() {
+        return OptionalInt.of(6);
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Levels 2 and 4: another server takes over from the lost leader of a role, in a later term. */
 record LeaderLoss(Role role, Loss loss) implements Scenario {
@@ -30,8 +31,8 @@ record LeaderLoss(Role role, Loss loss) implements Scenario {
     }
 
     @Override
-    public int level() {
-        return role == Role.STORE ? 2 : 4;
+    public OptionalInt level() {
+        return OptionalInt.of(role == Role.STORE ? 2 : 4);
     }
 
     @Override

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Level 5: an application keeps serving when a machine loses power, and its pod is replaced. The
@@ -49,8 +50,8 @@ final class MachineLoss implements Scenario {
     }
 
     @Override
-    public int level() {
-        return 5;
+    public OptionalInt level() {
+        return OptionalInt.of(5);
     }
 
     @Override

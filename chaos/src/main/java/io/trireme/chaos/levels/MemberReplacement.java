@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
@@ -30,8 +31,8 @@ final class MemberReplacement implements Scenario {
     }
 
     @Override
-    public int level() {
-        return 6;
+    public OptionalInt level() {
+        return OptionalInt.of(6);
     }
 
     @Override

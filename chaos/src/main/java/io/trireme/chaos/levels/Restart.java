@@ -8,6 +8,7 @@ import io.trireme.chaos.targets.Action;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalInt;
 
 /** Level 0: acknowledged writes survive a crash. A user's cluster keeps its quorum meanwhile. */
 final class Restart implements Scenario {
@@ -17,8 +18,8 @@ final class Restart implements Scenario {
     }
 
     @Override
-    public int level() {
-        return 0;
+    public OptionalInt level() {
+        return OptionalInt.of(0);
     }
 
     @Override
@@ -33,11 +34,16 @@ final class Restart implements Scenario {
 
     @Override
     public void run(ScenarioContext context) throws IOException, InterruptedException {
+        crashAndRecover(context, Loss.PROCESS);
+    }
+
+    static void crashAndRecover(ScenarioContext context, Loss loss)
+            throws IOException, InterruptedException {
         String[] all = context.target().servers().toArray(String[]::new);
         Fault fault =
                 context.target().disposable()
-                        ? context.inject(Loss.PROCESS, "kill every server", all)
-                        : context.inject(Loss.PROCESS, "kill a server", context.randomServer());
+                        ? context.inject(loss, loss.verb() + " every server", all)
+                        : context.inject(loss, loss.verb() + " a server", context.randomServer());
         fault.heal();
         context.awaitWhole();
         fault.awaitRecovery();

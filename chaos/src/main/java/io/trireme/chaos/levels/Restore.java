@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
@@ -42,8 +43,8 @@ final class Restore implements Scenario {
     }
 
     @Override
-    public int level() {
-        return 1;
+    public OptionalInt level() {
+        return OptionalInt.of(1);
     }
 
     @Override

@@ -13,6 +13,7 @@ import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Level 6: the documented upgrade, one server at a time. The report says if the version changed.
@@ -27,8 +28,8 @@ final class RollingUpgrade implements Scenario {
     }
 
     @Override
-    public int level() {
-        return 6;
+    public OptionalInt level() {
+        return OptionalInt.of(6);
     }
 
     @Override

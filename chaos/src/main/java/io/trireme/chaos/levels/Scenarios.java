@@ -13,7 +13,7 @@ public final class Scenarios {
 
     private Scenarios() {}
 
-    /** In the order in which they run, the lowest level first. */
+    /** In the order in which they run, the lowest level first and those without one last. */
     public static List<Scenario> all() {
         return List.of(
                 new Restart(),
@@ -29,6 +29,14 @@ public final class Scenarios {
                 new MachineLoss(),
                 new MemberReplacement(),
                 new CertificateRenewal(),
-                new RollingUpgrade());
+                new RollingUpgrade(),
+                new GreyFailure(
+                        "link-half-open",
+                        Loss.HALF_OPEN_LINK,
+                        "Drops the packets to the Raft leader's peer port; its own connections work."),
+                new GreyFailure("disk-stall", Loss.STALLED_DISK, "Stalls the Raft leader's disk."),
+                new GreyFailure(
+                        "disk-slow", Loss.SLOW_DISK, "Slows each sync of the Raft leader's disk."),
+                new PowerCut());
     }
 }

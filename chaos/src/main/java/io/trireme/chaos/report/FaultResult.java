@@ -29,6 +29,8 @@ public record FaultResult(
         KILL,
         /** A machine stops responding, and only timeouts reveal it. */
         SILENCE,
+        /** A server runs on with a failing disk or link, and only its progress reveals it. */
+        DEGRADATION,
         /** An operator's orderly procedure. */
         MAINTENANCE
     }

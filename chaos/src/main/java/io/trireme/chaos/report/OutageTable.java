@@ -96,6 +96,7 @@ final class OutageTable {
                 switch (kind) {
                     case KILL -> "a process dies, and its connections close at once";
                     case SILENCE -> "a machine stops responding, and only timeouts reveal it";
+                    case DEGRADATION -> "a server runs on with a failing disk or link";
                     case MAINTENANCE -> "an operator follows a documented procedure";
                 };
         Runnable heading =

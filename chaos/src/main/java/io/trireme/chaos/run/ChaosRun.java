@@ -22,7 +22,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /** One {@code trireme chaos run}. */
@@ -125,7 +124,8 @@ public final class ChaosRun {
         }
     }
 
-    private ScenarioResult run(Session session, Scenario scenario) throws InterruptedException {
+    private ScenarioResult run(Session session, Scenario scenario)
+            throws IOException, InterruptedException {
         if (!options.selection().includes(scenario)) {
             return notRun(scenario, scenario.name() + " was not selected");
         }
@@ -136,9 +136,14 @@ public final class ChaosRun {
             result = notRun(scenario, "it needs " + needs.get());
         } else {
             requireWhole(session.cluster());
-            progress.timed(
-                    "%s (level %d): %s"
-                            .formatted(scenario.name(), scenario.level(), scenario.description()));
+            String level =
+                    scenario.level().isPresent()
+                            ? " (level " + scenario.level().getAsInt() + ")"
+                            : "";
+            progress.timed(scenario.name() + level + ": " + scenario.description());
+            if (session.target().prepare(scenario.actions(), options.seed())) {
+                requireWhole(session.cluster());
+            }
             result = ScenarioRun.run(session, scenario);
             complete &= result.verdict() != Verdict.NOT_RUN;
         }
@@ -220,6 +225,6 @@ public final class ChaosRun {
 
     private static ScenarioResult notRun(Scenario scenario, String reason) {
         return ScenarioResult.notRun(
-                scenario.name(), OptionalInt.of(scenario.level()), scenario.description(), reason);
+                scenario.name(), scenario.level(), scenario.description(), reason);
     }
 }

@@ -11,6 +11,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The scenarios of a run.
@@ -46,9 +47,15 @@ public record Selection(List<Scenario> catalogue, List<String> names) {
 
     /** The selected scenarios and the others of their levels, without which none is proven. */
     List<Scenario> reported() {
-        List<Integer> levels =
-                catalogue.stream().filter(this::includes).map(Scenario::level).toList();
-        return catalogue.stream().filter(scenario -> levels.contains(scenario.level())).toList();
+        List<OptionalInt> levels =
+                catalogue.stream()
+                        .filter(this::includes)
+                        .map(Scenario::level)
+                        .filter(OptionalInt::isPresent)
+                        .toList();
+        return catalogue.stream()
+                .filter(scenario -> includes(scenario) || levels.contains(scenario.level()))
+                .toList();
     }
 
     /**
@@ -58,11 +65,12 @@ public record Selection(List<Scenario> catalogue, List<String> names) {
     Optional<String> needs(Scenario scenario, Target target) {
         boolean unreachable =
                 names.isEmpty()
-                        && scenario.level() == MAINTENANCE_LEVEL
+                        && scenario.level().equals(OptionalInt.of(MAINTENANCE_LEVEL))
                         && catalogue.stream()
                                 .anyMatch(
                                         lower ->
-                                                lower.level() < MAINTENANCE_LEVEL
+                                                lower.level().orElse(MAINTENANCE_LEVEL)
+                                                                < MAINTENANCE_LEVEL
                                                         && lacks(lower, target).isPresent());
         return lacks(scenario, target)
                 .or(

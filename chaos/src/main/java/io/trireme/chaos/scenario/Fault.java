@@ -39,6 +39,7 @@ public final class Fault {
     private long effectNanos = startNanos;
     private Optional<Long> endNanos = Optional.empty();
     private Optional<Map<Measured, Outage>> outages = Optional.empty();
+    private String keyword = "";
     private boolean everyClient;
     private boolean caused;
 
@@ -59,6 +60,7 @@ public final class Fault {
         for (String server : servers) {
             pids.put(server, session.cluster().requireState(server).pid());
         }
+        keyword = loss.keyword();
         announce();
         for (String server : servers) {
             repairs.add(
@@ -89,9 +91,12 @@ public final class Fault {
 
     /**
      * A lost server does not respond, has lost its quorum, or is a new process that its supervisor
-     * has started.
+     * has started. A degraded server is not asked: whether it admits its fault is under test.
      */
     private void requireEffect(Duration timeout) throws InterruptedException {
+        if (kind == FaultResult.Kind.DEGRADATION) {
+            return;
+        }
         for (var victim : pids.entrySet()) {
             Optional<String> unharmed =
                     Waiting.until(
@@ -164,18 +169,35 @@ public final class Fault {
     }
 
     /**
-     * Undoes the fault. It first confirms the effect, since one slow response of a busy server
-     * looks like silence too.
+     * Undoes the fault once the status has had time to report it. It first confirms the effect,
+     * since one slow response of a busy server looks like silence too.
      */
     public void heal() throws IOException, InterruptedException {
         if (endNanos.isEmpty()) {
             requireEffect(Duration.ZERO);
+            if (servers.size() < session.target().servers().size()) {
+                for (var victim : pids.entrySet()) {
+                    load.status().awaitNotice(victim.getKey(), victim.getValue(), keyword);
+                }
+            }
             session.progress().accept("healing");
             endNanos = Optional.of(System.nanoTime());
             for (Cleanup.Entry repair : repairs) {
                 load.slowlyDuring(repair::run);
             }
         }
+    }
+
+    /** The time in which the victim was degraded. Call it before the cleanup repairs the fault. */
+    Optional<StatusHistory.Faulty> findDegradation() {
+        return caused && kind == FaultResult.Kind.DEGRADATION
+                ? Optional.of(
+                        new StatusHistory.Faulty(
+                                server(),
+                                effectNanos,
+                                endNanos.orElseGet(System::nanoTime),
+                                keyword))
+                : Optional.empty();
     }
 
     /** Empty if the fault could not be caused. */

@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The workload and the probes of one scenario. */
-record Load(Workload workload, Probes probes, Measurements measurements) implements AutoCloseable {
+/** The workload, the probes and the status requests of one scenario. */
+record Load(Workload workload, Probes probes, Measurements measurements, StatusRecorder status)
+        implements AutoCloseable {
     /**
      * @param api the client of a server that no fault has hit
      */
@@ -35,7 +36,7 @@ record Load(Workload workload, Probes probes, Measurements measurements) impleme
         var leaders = new LeaderProbes(api, session.namespace(), name + "-probe");
         probes.start(Measured.CONTROLLERS, leaders::probeControllers);
         probes.start(Measured.SCHEDULER, leaders::probeScheduler);
-        return new Load(workload, probes, measurements);
+        return new Load(workload, probes, measurements, StatusRecorder.start(session));
     }
 
     private static Measurements.Request measured(Workload.Request request) {
@@ -102,6 +103,7 @@ record Load(Workload workload, Probes probes, Measurements measurements) impleme
 
     @Override
     public void close() {
+        status.close();
         probes.close();
         workload.close();
     }

@@ -6,13 +6,15 @@ import io.trireme.chaos.targets.Target;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
-/** A test of one promise of a level of high availability. */
+/** A test of one promise of high availability. */
 public interface Scenario {
     /** The name on the command line; a DNS label, because it begins the names of objects. */
     String name();
 
-    int level();
+    /** Empty if no level depends on the scenario. */
+    OptionalInt level();
 
     /** One sentence on what the scenario does. */
     String description();

@@ -209,6 +209,12 @@ public final class ScenarioContext {
         await("a healthy cluster", cluster()::findProblem);
     }
 
+    /** Waits until every function works, for every client of the balancer. */
+    public void awaitEveryClient() throws InterruptedException {
+        long now = System.nanoTime();
+        await("every client to work again", () -> load.findOutSince(now, true));
+    }
+
     /** As the other {@code await}, with the run's recovery timeout. */
     public void await(String what, Waiting.Condition condition) throws InterruptedException {
         await(what, session.recoveryTimeout(), condition);

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /** One execution of a scenario, from the start of its load to its result. */
 public final class ScenarioRun {
@@ -41,7 +40,7 @@ public final class ScenarioRun {
         run.attempt(run::runUnderLoad);
         return new ScenarioResult(
                 scenario.name(),
-                OptionalInt.of(scenario.level()),
+                scenario.level(),
                 scenario.description(),
                 run.verdict,
                 run.reason,
@@ -67,9 +66,11 @@ public final class ScenarioRun {
                         }
                     });
             context.faults.forEach(fault -> fault.result(startNanos).ifPresent(faults::add));
+            context.faults.forEach(fault -> fault.findDegradation().ifPresent(load.status()::add));
             notes.addAll(context.notes);
             context.checks.forEach(this::addCheck);
             attempt(() -> repairAndCheck(context, earlierSteps));
+            attempt(() -> checkStatus(load));
             samples = load.measurements().samples(startNanos);
         }
     }
@@ -81,12 +82,17 @@ public final class ScenarioRun {
             throw new NotRunException(String.join("; ", unrepaired));
         }
         context.awaitWhole();
-        long whole = System.nanoTime();
-        context.await("every client to work again", () -> context.load.findOutSince(whole, true));
+        context.awaitEveryClient();
         context.load.probes().close();
         var history = new HistoryChecks(context.load.workload().judge());
         operations = history.operations();
         history.checks().forEach(this::addCheck);
+    }
+
+    private void checkStatus(Load load) {
+        CheckResult check = load.status().check();
+        session.progress().accept("status: " + check.summary());
+        addCheck(check);
     }
 
     private void addCheck(CheckResult check) {

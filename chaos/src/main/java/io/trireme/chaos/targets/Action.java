@@ -25,7 +25,21 @@ public enum Action {
     /** Removes the server's member and data, and adds it again as a voter of the same name. */
     REPLACE_MEMBER,
     /** Writes a backup to this machine; see {@link Target#backUp}. */
-    BACKUP;
+    BACKUP,
+    /** Makes the server's disk finish no sync. */
+    STALL_DISK,
+    /** Makes each sync of the server's disk take about a second. */
+    SLOW_DISK,
+    /** Undoes {@link #STALL_DISK} and {@link #SLOW_DISK}. */
+    REPAIR_DISK,
+    /** Drops the packets to the server's Raft port. The connections that it opens keep working. */
+    BLOCK_PEER_PORT,
+    /** Undoes {@link #BLOCK_PEER_PORT}. */
+    UNBLOCK_PEER_PORT,
+    /** Ends the server, and loses unsynced writes. Local servers all lose their power together. */
+    CUT_POWER,
+    /** Undoes {@link #CUT_POWER}, and starts the server. */
+    RESTORE_POWER;
 
     /** The name of the action's command in a target file. */
     public String key() {

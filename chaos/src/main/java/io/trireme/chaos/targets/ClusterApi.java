@@ -72,6 +72,18 @@ public final class ClusterApi implements AutoCloseable {
         }
     }
 
+    /** A server's report on all servers; empty if it gives none within 2 s, or is too old to. */
+    public Optional<StatusReport> findReport(String server) throws InterruptedException {
+        try {
+            ApiResponse response = statusClients.get(server).call(ApiCall.get(CLUSTER));
+            return response.status() == 404
+                    ? Optional.empty()
+                    : Optional.of(StatusReport.parse(document(response, CLUSTER)));
+        } catch (ApiUnreachableException _) {
+            return Optional.empty();
+        }
+    }
+
     /**
      * @throws ApiUnreachableException if the server does not respond
      */
@@ -166,7 +178,10 @@ public final class ClusterApi implements AutoCloseable {
      * @throws NotRunException on any other error
      */
     public static JsonNode read(ApiClient client, String path) throws InterruptedException {
-        ApiResponse response = client.call(ApiCall.get(path));
+        return document(client.call(ApiCall.get(path)), path);
+    }
+
+    private static JsonNode document(ApiResponse response, String path) {
         if (response.success()) {
             return JsonMapper.shared().readTree(response.body());
         }

@@ -75,7 +75,7 @@ record LocalProcesses(Path cluster) {
                 .join();
     }
 
-    private ProcessHandle require(String name) {
+    ProcessHandle require(String name) {
         return find(name).orElseThrow(() -> new NotRunException(name + " is not running"));
     }
 

@@ -15,6 +15,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -29,22 +30,32 @@ public final class LocalTarget implements Target {
     private static final String BUSYBOX = "localhost/trireme/busybox:1";
 
     private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
+    private static final List<Action> DISK_FAULTS =
+            List.of(Action.STALL_DISK, Action.SLOW_DISK, Action.CUT_POWER);
 
     private final Launcher launcher;
     private final Path directory;
-    private final boolean disposable;
+
+    /** Only a throw-away cluster has them. */
+    private final Optional<LocalDisks> disks;
+
+    private final Map<String, Integer> peerPorts = new TreeMap<>();
     private final Endpoints endpoints;
     private final List<String> realNodes;
     private final LocalProcesses processes;
 
-    private LocalTarget(Launcher launcher, Path directory, boolean disposable, JsonNode layout)
+    private LocalTarget(
+            Launcher launcher, Path directory, Optional<LocalDisks> disks, JsonNode layout)
             throws IOException {
         this.launcher = launcher;
         this.directory = directory;
-        this.disposable = disposable;
+        this.disks = disks;
         this.processes = new LocalProcesses(directory);
         var servers = new TreeMap<String, URI>();
         for (JsonNode server : layout.required("servers")) {
+            peerPorts.put(
+                    server.required("name").asString(),
+                    URI.create("//" + server.required("raft").asString()).getPort());
             servers.put(
                     server.required("name").asString(),
                     URI.create("https://" + server.required("api").asString()));
@@ -66,10 +77,10 @@ public final class LocalTarget implements Target {
 
     /** A user's cluster. */
     public static LocalTarget open(Launcher launcher, Path directory) throws IOException {
-        return open(launcher, directory, false);
+        return open(launcher, directory, Optional.empty());
     }
 
-    static LocalTarget open(Launcher launcher, Path directory, boolean disposable)
+    static LocalTarget open(Launcher launcher, Path directory, Optional<LocalDisks> disks)
             throws IOException {
         Path absolute = directory.toAbsolutePath().normalize();
         Path file = absolute.resolve(LAYOUT);
@@ -79,7 +90,7 @@ public final class LocalTarget implements Target {
         }
         try {
             JsonNode layout = JsonMapper.shared().readTree(Files.readString(file));
-            return new LocalTarget(launcher, absolute, disposable, layout);
+            return new LocalTarget(launcher, absolute, disks, layout);
         } catch (JacksonException e) {
             throw new NotRunException(file + " cannot be read: " + e.getOriginalMessage(), e);
         }
@@ -127,7 +138,7 @@ public final class LocalTarget implements Target {
     @Override
     public String description() {
         int servers = servers().size();
-        return (disposable ? "throw-away cluster" : "local cluster in " + directory)
+        return (disposable() ? "throw-away cluster" : "local cluster in " + directory)
                 + (servers == 1 ? ", 1 server" : ", " + servers + " servers")
                 + (realNodes.isEmpty() ? "" : ", real nodes");
     }
@@ -139,7 +150,7 @@ public final class LocalTarget implements Target {
 
     @Override
     public boolean disposable() {
-        return disposable;
+        return disks.isPresent();
     }
 
     @Override
@@ -161,7 +172,41 @@ public final class LocalTarget implements Target {
         if (action == Action.REPLACE_MEMBER && servers().size() < 3) {
             return Optional.of("three servers");
         }
+        if (DISK_FAULTS.contains(action)) {
+            return disposable()
+                    ? disks.orElseThrow().needs()
+                    : Optional.of("a throw-away cluster, as root");
+        }
+        if (action == Action.BLOCK_PEER_PORT && (!disposable() || realNodes.isEmpty())) {
+            return Optional.of(
+                    "a throw-away cluster with its own network (--runtime containerd, as root)");
+        }
         return Optional.empty();
+    }
+
+    /** Mounts the disks only when a scenario needs them, so that the others use the real one. */
+    @Override
+    public boolean prepare(List<Action> actions, long seed) throws IOException {
+        if (actions.stream().noneMatch(DISK_FAULTS::contains) || disks.orElseThrow().isMounted()) {
+            return false;
+        }
+        disks.orElseThrow().mount(servers(), seed);
+        up();
+        return true;
+    }
+
+    @Override
+    public Optional<StatusReport> runStatus() {
+        Command.Exit exit = launcher.run(directory, "status", "-o", "json");
+        // The JVM may print warnings around the document.
+        int start = exit.output().indexOf("{\n");
+        int end = exit.output().lastIndexOf("\n}");
+        if (start < 0 || end < start) {
+            throw new NotRunException(exit.describe());
+        }
+        return Optional.of(
+                StatusReport.parse(
+                        JsonMapper.shared().readTree(exit.output().substring(start, end + 2))));
     }
 
     @Override
@@ -200,6 +245,19 @@ public final class LocalTarget implements Target {
             case RENEW_CERTIFICATES ->
                     launcher.run(directory, "certificates renew", config(server)).requireSuccess();
             case REPLACE_MEMBER -> replaceMember(server);
+            case STALL_DISK -> disks.orElseThrow().delay(server, LocalDisks.STALLED);
+            case SLOW_DISK -> disks.orElseThrow().delay(server, LocalDisks.SLOW);
+            case REPAIR_DISK -> disks.orElseThrow().repair(server);
+            case BLOCK_PEER_PORT -> new PeerFilter(processes).block(peerPorts.get(server));
+            case UNBLOCK_PEER_PORT -> new PeerFilter(processes).clear();
+            case CUT_POWER -> disks.orElseThrow().cutPower();
+            case RESTORE_POWER -> {
+                if (disks.orElseThrow().restorePower()) {
+                    // Ignore the exit code: a server that cannot start must fail the scenario,
+                    // which waits for it.
+                    var _ = launcher.run(directory, "up", Launcher.WAIT);
+                }
+            }
             case BACKUP -> throw new IllegalArgumentException("a backup needs a file");
         }
     }

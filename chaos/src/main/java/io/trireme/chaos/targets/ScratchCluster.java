@@ -6,15 +6,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** A private temporary directory for a local cluster. The cleanup stops and deletes both. */
 public final class ScratchCluster {
     private final Launcher launcher;
     private final Path root;
+    private final LocalDisks disks;
 
     private ScratchCluster(Launcher launcher, Path root) {
         this.launcher = launcher;
         this.root = root;
+        this.disks = new LocalDisks(directory());
     }
 
     public static ScratchCluster create(Launcher launcher, Cleanup cleanup) throws IOException {
@@ -46,10 +49,11 @@ public final class ScratchCluster {
 
     /** The cluster as a target, once it is up. */
     public LocalTarget target() throws IOException {
-        return LocalTarget.open(launcher, directory(), true);
+        return LocalTarget.open(launcher, directory(), Optional.of(disks));
     }
 
     private void delete() throws IOException {
+        disks.unmount();
         if (Files.exists(directory().resolve(LocalTarget.LAYOUT))) {
             trireme("down", "--delete").requireSuccess();
         }

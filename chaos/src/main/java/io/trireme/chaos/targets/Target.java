@@ -2,6 +2,7 @@ package io.trireme.chaos.targets;
 
 import io.trireme.chaos.history.Endpoints;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,20 @@ public interface Target {
 
     /** What the target needs in order to do this to every server; empty if it can. */
     Optional<String> needs(Action action);
+
+    /**
+     * Sets up what these actions need, before a scenario's load starts.
+     *
+     * @return whether that restarted the servers
+     */
+    default boolean prepare(List<Action> actions, long seed) throws IOException {
+        return false;
+    }
+
+    /** Runs {@code trireme status}; empty if it cannot reach this target from here. */
+    default Optional<StatusReport> runStatus() {
+        return Optional.empty();
+    }
 
     /**
      * Does something to a server, and returns when it is done. The server need not be ready yet.

@@ -41,7 +41,11 @@ public record TargetFile(
             List.of(
                     Map.entry(Action.KILL, Action.START),
                     Map.entry(Action.PARTITION, Action.HEAL),
-                    Map.entry(Action.KILL_MACHINE, Action.START_MACHINE));
+                    Map.entry(Action.KILL_MACHINE, Action.START_MACHINE),
+                    Map.entry(Action.STALL_DISK, Action.REPAIR_DISK),
+                    Map.entry(Action.SLOW_DISK, Action.REPAIR_DISK),
+                    Map.entry(Action.BLOCK_PEER_PORT, Action.UNBLOCK_PEER_PORT),
+                    Map.entry(Action.CUT_POWER, Action.RESTORE_POWER));
 
     public TargetFile {
         machines = List.copyOf(machines);

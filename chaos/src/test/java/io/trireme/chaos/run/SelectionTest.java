@@ -2,6 +2,7 @@ package io.trireme.chaos.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trireme.chaos.scenario.Scenario;
 import io.trireme.chaos.targets.CommandTarget;
 import io.trireme.chaos.targets.TargetFile;
 import io.trireme.client.http.HttpTransportConfig;
@@ -52,6 +53,25 @@ final class SelectionTest {
         assertEquals(
                 Optional.of("the command replace-member for a in the target file"),
                 needs("replace-member", TARGET, "replace-member"));
+    }
+
+    @Test
+    void faultsWithoutALevelNeedCommandsOfTheirOwn() throws Exception {
+        assertEquals(
+                Optional.of("the command stall-disk for a in the target file"),
+                needs("disk-stall", TARGET));
+        assertEquals(
+                Optional.of("the command cut-power for a in the target file"),
+                needs("power-cut", TARGET));
+    }
+
+    @Test
+    void scenarioWithoutALevelIsReportedAlone() {
+        assertEquals(
+                List.of("disk-slow"),
+                Selection.of(List.of("disk-slow")).reported().stream()
+                        .map(Scenario::name)
+                        .toList());
     }
 
     private Optional<String> needs(String name, String content, String... selected)

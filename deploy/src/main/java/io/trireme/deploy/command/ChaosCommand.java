@@ -26,7 +26,11 @@ public final class ChaosCommand {
         String format = "%-20s %-6s %s%n";
         out.printf(format, "SCENARIO", "LEVEL", "DESCRIPTION");
         for (Scenario scenario : Scenarios.all()) {
-            out.printf(format, scenario.name(), scenario.level(), scenario.description());
+            String level =
+                    scenario.level().isPresent()
+                            ? Integer.toString(scenario.level().getAsInt())
+                            : "-";
+            out.printf(format, scenario.name(), level, scenario.description());
         }
         out.flush();
     }

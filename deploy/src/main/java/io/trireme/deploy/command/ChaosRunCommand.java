@@ -39,6 +39,9 @@ import java.util.concurrent.Callable;
         name = "run",
         description = {
             "Runs scenarios, by default on a throw-away cluster, and heals every fault.",
+            "A scenario also fails if the status reports a faulty server as healthy.",
+            "In a throw-away cluster, disk-stall, disk-slow and power-cut need root, and",
+            "link-half-open needs --runtime containerd.",
             "Exits with 0 if they passed, 1 if one failed, and 3 if one could not be run."
         },
         mixinStandardHelpOptions = true)
