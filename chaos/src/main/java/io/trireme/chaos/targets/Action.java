@@ -28,7 +28,7 @@ public enum Action {
     BACKUP,
     /** Makes the server's disk finish no sync. */
     STALL_DISK,
-    /** Makes each sync of the server's disk take about a second. */
+    /** Makes each sync of the server's disk take about half a second. */
     SLOW_DISK,
     /** Undoes {@link #STALL_DISK} and {@link #SLOW_DISK}. */
     REPAIR_DISK,

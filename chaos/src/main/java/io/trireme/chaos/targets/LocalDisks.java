@@ -17,7 +17,7 @@ import java.util.TreeMap;
 /** The disks of a throw-away cluster: one for each server's directory, on one power supply. */
 final class LocalDisks {
     static final Duration STALLED = Duration.ofDays(1);
-    static final Duration SLOW = Duration.ofMillis(900);
+    static final Duration SLOW = Duration.ofMillis(500);
 
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CUT_TIMEOUT = Duration.ofMillis(200);
