@@ -50,14 +50,14 @@ public final class ServerReport implements AutoCloseable {
 
     /** The JSON document from which {@code trireme status} takes its warnings. */
     public String clusterStatus() throws InterruptedException {
-        return new String(get("/trireme/v1/cluster").body(), UTF_8);
+        return text("/trireme/v1/cluster");
     }
 
     /** The start of its last self-repair; the epoch if there was none. */
     public Instant lastRepair() throws InterruptedException {
         String name = "trireme_store_last_repair_timestamp_seconds ";
         String sample =
-                new String(get("/metrics").body(), UTF_8)
+                text("/metrics")
                         .lines()
                         .filter(line -> line.startsWith(name))
                         .findFirst()
