@@ -25,6 +25,9 @@ public final class HealthModel {
     /** Requests time out after a stall of this length, so it is reported even if all share it. */
     private static final long STALL_MILLIS_MAX = 10_000;
 
+    private static final Set<Signal> LOCAL_STALLS =
+            Set.of(Signal.DISK_STALL, Signal.APPLY_LAG, Signal.THREAD_STALL);
+
     /** Peers that refuse connections have probably exited, but a firewall can refuse too. */
     private static final long REFUSAL_MILLIS_MAX = 30_000;
 
@@ -173,9 +176,8 @@ public final class HealthModel {
         long committed = reports.stream().mapToLong(HealthReport::committed).max().orElse(-1);
         caughtUp |= now >= WARM_UP_MILLIS || (committed >= 0 && seen.applied() >= committed);
         delays.put(Signal.APPLY_LAG, applyLag.update(seen.committed(), seen.applied(), now));
-        delays.put(
-                Signal.REPLICATION_LAG,
-                replicationLag.update(committed, Math.max(seen.committed(), seen.applied()), now));
+        long has = reports.isEmpty() ? Long.MAX_VALUE : Math.max(seen.committed(), seen.applied());
+        delays.put(Signal.REPLICATION_LAG, replicationLag.update(committed, has, now));
         if (now >= HANDSHAKE_GRACE_MILLIS) {
             delays.put(Signal.QUORUM_SILENCE, toQuorum(seen, links, Link::silenceMillis));
             delays.put(
@@ -233,10 +235,10 @@ public final class HealthModel {
                 && findPeer(member).filter(peer -> peer.isSilent(now)).isPresent();
     }
 
-    /** Network signals are left out: they also grow when the other members are down. */
+    /** The remaining signals also grow when the other members are down. */
     private static Optional<Symptom> findLongStall(Map<Signal, Long> delays) {
         return delays.entrySet().stream()
-                .filter(delay -> delay.getKey().kind != Symptom.Kind.NETWORK)
+                .filter(delay -> LOCAL_STALLS.contains(delay.getKey()))
                 .filter(delay -> delay.getValue() >= STALL_MILLIS_MAX)
                 .map(delay -> delay.getKey().symptom(delay.getValue()))
                 .findFirst();
