@@ -83,10 +83,12 @@ public final class ClientTls {
         socket.setSSLParameters(parameters);
         PeerCertificateProvider.during(socket::startHandshake);
         if (verifier.isPresent()) {
-            // Check the name here, because a resumed session does not ask the trust manager.
+            // Check the name and dates here: a resumed session does not ask the trust manager.
             var session = socket.getSession();
             try {
-                HostNames.requireAny((X509Certificate) session.getPeerCertificates()[0], names);
+                var leaf = (X509Certificate) session.getPeerCertificates()[0];
+                HostNames.requireAny(leaf, names);
+                verifier.get().requireCurrent(leaf);
             } catch (CertificateException e) {
                 session.invalidate();
                 throw new SSLHandshakeException(e.getMessage(), e);

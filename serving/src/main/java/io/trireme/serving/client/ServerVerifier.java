@@ -101,6 +101,9 @@ public final class ServerVerifier {
         }
         requirePermittedNames(path.getFirst(), root);
         for (var certificate : path) {
+            if (certificate.getSigAlgName().startsWith("SHA1")) {
+                throw new CertificateException(UNKNOWN_AUTHORITY + ": insecure algorithm SHA-1");
+            }
             requireUsable(certificate);
         }
     }
@@ -130,7 +133,7 @@ public final class ServerVerifier {
         }
     }
 
-    private void requireCurrent(X509Certificate certificate) throws CertificateException {
+    void requireCurrent(X509Certificate certificate) throws CertificateException {
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         Instant start = certificate.getNotBefore().toInstant();
         Instant end = certificate.getNotAfter().toInstant();

@@ -29,6 +29,7 @@ import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
 import javax.net.ssl.SSLHandshakeException;
 
@@ -119,6 +120,20 @@ final class ClientTlsIT {
         assertContains("Reused, TLSv1.3", get(tls, port, "node", HOST));
         assertEquals(
                 "certificate is valid for hook.ns.svc, not other", get(tls, port, "node", "other"));
+    }
+
+    @Test
+    void resumedSessionEndsWithItsCertificate() throws Exception {
+        var roots = PeerCertificates.bundle(Files.readAllBytes(openssl.issue("leaf", KUBEBUILDER)));
+        var now = new AtomicReference<>(Instant.now());
+        var tls = ClientTls.verifying(new ServerVerifier(roots, now::get));
+        int port = openssl.serve("leaf", "");
+        assertContains("New, TLSv1.3", get(tls, port, HOST));
+        assertContains("Reused, TLSv1.3", get(tls, port, HOST));
+
+        now.set(Instant.MAX);
+
+        assertContains(EXPIRED, get(tls, port, HOST));
     }
 
     @Test
@@ -218,13 +233,20 @@ final class ClientTlsIT {
         assertVerdict(valid ? ACCEPTED : "certificate", issuer, port, HOST);
     }
 
-    @Test
-    void md5SignatureIsRefused() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"-md5", "-sha1"})
+    void weakSignatureIsRefused(String digest) throws Exception {
         var ca = openssl.issue("ca", CA + " -newkey rsa:2048");
-        openssl.issue("leaf", LEAF + BY_CA + "-md5");
-        int port = openssl.serve("leaf", "-tls1_2 -cipher DEFAULT:@SECLEVEL=0");
+        var leaf = openssl.issue("leaf", LEAF + BY_CA + digest);
+        var verifier =
+                new ServerVerifier(
+                        PeerCertificates.bundle(Files.readAllBytes(ca)), InstantSource.system());
+        var chain = PeerCertificates.bundle(Files.readAllBytes(leaf));
 
-        assertVerdict(UNKNOWN_AUTHORITY, ca, port, HOST);
+        // OpenSSL's server does not send a signature that the client has not offered.
+        var refused = assertThrows(CertificateException.class, () -> verifier.verifyChain(chain));
+
+        assertContains(UNKNOWN_AUTHORITY, refused.getMessage());
     }
 
     @Test
