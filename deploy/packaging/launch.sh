@@ -93,7 +93,9 @@ tuning() {
       -Dio.netty.allocator.type=pooled -Dio.netty.allocator.numDirectArenas=1
       -Dio.netty.allocator.numHeapArenas=0 -Dio.netty.allocator.maxOrder=5
       -Dio.grpc.netty.useCustomAllocator=false -Dio.netty.jfr.enabled=false) ;;
-    hollow-nodes | chaos) common+=(-Xms16m "-Xmx${TRIREME_HEAP_MAX:-512m}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
+    hollow-nodes) common+=(-Xms16m "-Xmx${TRIREME_HEAP_MAX:-512m}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
+    # Its disk faults keep the servers' files in the heap.
+    chaos) common+=(-Xms16m "-Xmx${TRIREME_HEAP_MAX:-2g}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
     # These generate RSA keys, which takes seconds without C2. Nothing else in them repays it.
     up | init | pki) common+=(-Xms8m -Xmx128m -XX:+UseSerialGC -XX:MaxInlineLevel=2
       -XX:Tier4InvocationThreshold=500000 -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000

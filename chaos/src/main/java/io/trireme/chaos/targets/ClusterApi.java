@@ -125,6 +125,9 @@ public final class ClusterApi implements AutoCloseable {
         if (!state.ready()) {
             return Optional.of(server + " is not ready: " + state.reason());
         }
+        if (state.loading()) {
+            return Optional.of("the informers of " + server + " are still loading");
+        }
         if (state.lag() > LAG_MAX) {
             return Optional.of(server + " is " + state.lag() + " entries behind");
         }

@@ -253,9 +253,11 @@ public final class LocalTarget implements Target {
             case CUT_POWER -> disks.orElseThrow().cutPower();
             case RESTORE_POWER -> {
                 if (disks.orElseThrow().restorePower()) {
-                    // Ignore the exit code: a server that cannot start must fail the scenario,
-                    // which waits for it.
-                    var _ = launcher.run(directory, "up", Launcher.WAIT);
+                    var exit = launcher.run(directory, "up", Launcher.WAIT);
+                    // A server that cannot start fails the scenario, which waits for it.
+                    if (exit.code() != 0) {
+                        System.err.println(exit.describe());
+                    }
                 }
             }
             case BACKUP -> throw new IllegalArgumentException("a backup needs a file");

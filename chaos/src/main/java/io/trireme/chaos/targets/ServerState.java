@@ -9,11 +9,18 @@ import java.util.Map;
  * One server's response to {@code /trireme/v1/status}.
  *
  * @param reason why it is not ready
+ * @param loading whether its informers are still loading, so that it could not take over
  * @param lag the committed entries that it has not applied
  * @param leaders without the roles that have no leader, or one whose Lease has expired
  */
 public record ServerState(
-        String name, long pid, boolean ready, String reason, long lag, Map<Role, String> leaders) {
+        String name,
+        long pid,
+        boolean ready,
+        String reason,
+        boolean loading,
+        long lag,
+        Map<Role, String> leaders) {
     public ServerState {
         leaders = Map.copyOf(leaders);
     }
@@ -34,6 +41,7 @@ public record ServerState(
                 status.required("pid").asLong(),
                 status.required("ready").asBoolean(),
                 status.path("reason").asString(""),
+                status.at("/health/loading").asBoolean(false),
                 status.requiredAt("/raft/lag").asLong(),
                 leaders);
     }
