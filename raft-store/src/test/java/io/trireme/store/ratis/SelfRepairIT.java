@@ -356,7 +356,13 @@ class SelfRepairIT {
         for (Path file : files()) {
             Files.copy(file, old.resolve(data.relativize(file)));
         }
-        put(group.open(victim), 20, 40);
+        RatisStore store = group.open(victim);
+        // A forwarded write need not wait for this member. A read does, and its response to the
+        // next entry reports that.
+        put(store, 20, 30);
+        assertEquals(30, count(store));
+        put(store, 30, 40);
+        assertEquals(40, count(store));
         wipe();
         Files.move(old, data);
     }

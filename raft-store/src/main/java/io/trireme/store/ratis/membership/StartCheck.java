@@ -56,6 +56,10 @@ public final class StartCheck {
             throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
             List<GroupInfoReply> replies = group.survey();
+            if (replies.isEmpty() && attempt == 1) {
+                // The first handshakes of a process on a busy machine can exceed the time limit.
+                replies = group.survey();
+            }
             Optional<String> rollback =
                     enrollment.takesPart() ? findRollback(replies, lastIndex) : Optional.empty();
             Optional<RemoteGroup.Leader> leader = RemoteGroup.Leader.among(replies);
