@@ -41,9 +41,12 @@ public final class LogProgress {
 
     /** The median of the recent syncs; empty if there are too few. */
     public synchronized OptionalLong findSyncMillis() {
-        return count < SYNCS || ageMillis() > SAMPLE_MILLIS_MAX
-                ? OptionalLong.empty()
-                : OptionalLong.of(syncs.reachedBy(SYNCS / 2 + 1));
+        if (count < SYNCS || ageMillis() > SAMPLE_MILLIS_MAX) {
+            return OptionalLong.empty();
+        }
+        // The running sync counts with its time so far, so a slow disk shows one sync earlier.
+        long withRunning = Math.min(syncs.reachedBy(SYNCS / 2), stallMillis());
+        return OptionalLong.of(Math.max(syncs.reachedBy(SYNCS / 2 + 1), withRunning));
     }
 
     private long ageMillis() {
