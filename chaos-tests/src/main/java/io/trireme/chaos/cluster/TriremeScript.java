@@ -23,7 +23,7 @@ public record TriremeScript(Path script, Map<String, String> environment) {
     }
 
     /** The same script with one more environment variable. */
-    TriremeScript with(String name, String value) {
+    public TriremeScript with(String name, String value) {
         var variables = new TreeMap<>(environment);
         variables.put(name, value);
         return new TriremeScript(script, variables);

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  */
 public record Preload(Path library, String variable, Path file) {
     /** What a process with these libraries is started with. */
-    public static Map<String, String> environment(Collection<Preload> preloads) {
+    static Map<String, String> environment(Collection<Preload> preloads) {
         var environment = new TreeMap<String, String>();
         if (!preloads.isEmpty()) {
             // Separated as ld.so(8) says.

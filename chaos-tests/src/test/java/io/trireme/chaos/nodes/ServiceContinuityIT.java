@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -88,12 +90,9 @@ final class ServiceContinuityIT {
             throws Exception {
         String leader = cluster.servers().getFirst();
         var disk = FsyncDelay.make(directory);
-        var script =
-                new TriremeScript(
-                        TriremeScript.require().script(),
-                        Preload.environment(List.of(disk.preload())));
+
         cluster.stop(leader);
-        cluster.with(script).restart();
+        cluster.with(preloading(disk.preload(), directory)).restart();
         cluster.trireme("store move-leader", leader, "--timeout=1m").requireSuccess();
 
         var load = SteadyLoad.start(namespace, NODE);
@@ -152,6 +151,20 @@ final class ServiceContinuityIT {
         }
 
         requireUntouched(before, load);
+    }
+
+    /** With real nodes, {@code up} drops LD_PRELOAD, so it gets a launcher that sets it. */
+    private static TriremeScript preloading(Preload preload, Path directory) throws IOException {
+        var script = TriremeScript.require();
+        Path launcher = directory.resolve("trireme");
+        Files.writeString(
+                launcher,
+                "#!/bin/sh\nLD_PRELOAD='%s' exec '%s' \"$@\"\n"
+                        .formatted(preload.library(), script.script()));
+        assertTrue(launcher.toFile().setExecutable(true));
+        String options = System.getenv().getOrDefault("TRIREME_JAVA_OPTIONS", "");
+        return script.with(preload.variable(), preload.file().toString())
+                .with("TRIREME_JAVA_OPTIONS", options + " -Dtrireme.launcher=" + launcher);
     }
 
     /** A new pod comes first: it shows that the kubelet is at work again. */
