@@ -79,6 +79,10 @@ final class ArchitectureTest {
                     .haveNameMatching(
                             ".*\\.(Commands|Nftables|Files|NodeContext|Informer|Deadline)");
 
+    @ArchTest
+    static final ArchRule packagesAreFreeOfCycles =
+            slices().matching("io.trireme.node.(**)").should().beFreeOfCycles();
+
     /** Only the agent knows all parts. The pod network is not listed: the proxy reads its types. */
     @ArchTest
     static final ArchRule partsAreIndependent =

@@ -1,6 +1,7 @@
 package io.trireme.node.kubelet;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.node.kubelet.pod.PodControl;
 import io.trireme.node.kubelet.pod.Termination;
 import io.trireme.node.kubelet.reference.FakeNode;
 

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.metrics.MetricName;
 import io.trireme.node.NodeContext;
-import io.trireme.node.kubelet.PodControl;
+import io.trireme.node.kubelet.pod.PodControl;
 import io.trireme.node.kubelet.pod.PodPlan;
 import io.trireme.node.kubelet.pod.Termination;
 import io.trireme.node.kubelet.stats.NodeStats;

@@ -9,8 +9,8 @@ import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.node.NodeContext;
-import io.trireme.node.kubelet.PodControl;
 import io.trireme.node.kubelet.pod.AdmissionPlan;
+import io.trireme.node.kubelet.pod.PodControl;
 import io.trireme.node.kubelet.pod.Problem;
 import io.trireme.node.kubelet.pod.Termination;
 

@@ -1,7 +1,7 @@
 package io.trireme.node.kubelet.worker;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.trireme.node.kubelet.PodControl;
+import io.trireme.node.kubelet.pod.PodControl;
 import io.trireme.node.kubelet.pod.Termination;
 import io.trireme.node.task.Deadline;
 

@@ -1,8 +1,9 @@
-package io.trireme.node.kubelet;
+package io.trireme.node.kubelet.wiring;
 
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
+import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.eviction.EvictionManager;
 import io.trireme.node.kubelet.image.ImageCollector;
 import io.trireme.node.kubelet.pod.NodeState;

@@ -1,4 +1,4 @@
-package io.trireme.node.kubelet;
+package io.trireme.node.kubelet.wiring;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -9,6 +9,9 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.ContainerRuntime;
+import io.trireme.node.kubelet.KubeletConfig;
+import io.trireme.node.kubelet.KubeletPolicy;
+import io.trireme.node.kubelet.RunningPods;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
 import io.trireme.node.kubelet.stats.NodeStatistics;
 import io.trireme.node.kubelet.status.Machine;

@@ -1,7 +1,6 @@
-package io.trireme.node.kubelet;
+package io.trireme.node.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.trireme.node.kubelet.pod.Termination;
 
 import java.time.Duration;
 import java.util.List;
