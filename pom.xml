@@ -96,8 +96,9 @@
       <!-- RE2/J: patterns in schemas of custom resources are RE2's, refused in its words, and cost linear time. -->
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
       <!-- CEL for Java: the grammar and type checker of rules that custom resources declare. What it
-           evaluates has no cost limit, so evaluation is ours (docs/decisions). Its guava is an -android. -->
+           evaluates has no cost limit, so evaluation is ours (docs/decisions). -->
       <dependency><groupId>dev.cel</groupId><artifactId>cel</artifactId><version>0.14.0</version></dependency>
+      <!-- Guava: bounded caches. CEL and gRPC need it too, and would bring its Android build. -->
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.7.2-jre</version></dependency>
       <!-- fabric8: typed Kubernetes models for clients and controllers; its client is a test peer. -->
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-bom</artifactId><version>${fabric8.version}</version><type>pom</type><scope>import</scope></dependency>

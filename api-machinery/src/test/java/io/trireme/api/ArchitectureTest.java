@@ -31,15 +31,23 @@ class ArchitectureTest {
                             "org.yaml.snakeyaml..",
                             "org.bouncycastle.asn1..",
                             "dev.cel..",
+                            "javax.net.ssl",
                             "com.google.common..",
                             "com.google.re2j..");
 
     @ArchTest
-    static final ArchRule nothingReachesTheNetworkOrTheDisk =
+    static final ArchRule onlyOnePackageReachesTheNetworkOrTheDisk =
             noClasses()
+                    .that()
+                    .resideOutsideOfPackage("io.trireme.api.io")
                     .should()
                     .dependOnClassesThat()
-                    .resideInAnyPackage("java.net..", "java.nio.channels..", "java.nio.file..");
+                    .resideInAnyPackage(
+                            "java.net..",
+                            "javax.net..",
+                            "java.nio.channels..",
+                            "java.nio.file..",
+                            "io.trireme.api.io");
 
     @ArchTest
     static final ArchRule nothingHasThreads =

@@ -1,5 +1,6 @@
 package io.trireme.serving;
 
+import io.trireme.api.cache.LruMaps;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
 
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Date;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,9 +58,8 @@ public final class ClientCertificates {
 
     private final List<X509Certificate> authorities;
 
-    /** Chains whose signatures held; their dates are checked each time. Guarded by itself. */
-    private final LinkedHashMap<Presented, Verified> verified =
-            new LinkedHashMap<>(16, 0.75f, true);
+    /** Chains whose signatures held; their dates are checked each time. */
+    private final Map<Presented, Verified> verified = LruMaps.atMost(CACHE_MAX);
 
     private record Presented(X509Certificate leaf, List<X509Certificate> intermediates) {}
 
@@ -87,20 +86,12 @@ public final class ClientCertificates {
                         leaf,
                         intermediates.subList(
                                 0, Math.min(intermediates.size(), INTERMEDIATES_MAX)));
-        Verified known;
-        synchronized (verified) {
-            known = verified.get(presented);
-        }
+        Verified known = verified.get(presented);
         if (known != null && isCurrent(known.chain, now)) {
             return Optional.of(known.user);
         }
         var found = verify(presented, now);
-        synchronized (verified) {
-            found.ifPresent(result -> verified.put(presented, result));
-            if (verified.size() > CACHE_MAX) {
-                verified.pollFirstEntry();
-            }
-        }
+        found.ifPresent(result -> verified.put(presented, result));
         return found.map(Verified::user);
     }
 

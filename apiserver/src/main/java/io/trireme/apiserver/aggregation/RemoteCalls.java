@@ -1,5 +1,6 @@
 package io.trireme.apiserver.aggregation;
 
+import io.trireme.api.cache.LruMaps;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiReply;
@@ -19,7 +20,6 @@ import io.trireme.serving.TextReply;
 
 import java.time.Duration;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -33,15 +33,7 @@ public final class RemoteCalls {
     private final Upstream upstream;
     private final ServiceEndpoints services;
     private final Optional<ClientIdentity> identity;
-    private final Map<Trust, UpstreamTls> kept =
-            new LinkedHashMap<>(16, 0.75f, true) {
-                private static final long serialVersionUID = 1;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<Trust, UpstreamTls> eldest) {
-                    return size() > KEPT_MAX;
-                }
-            };
+    private final Map<Trust, UpstreamTls> kept = LruMaps.atMost(KEPT_MAX);
 
     private record Trust(String caBundle, boolean insecure, String serverName) {}
 

@@ -1,7 +1,7 @@
 package io.trireme.apiserver.audit;
 
+import io.trireme.api.codec.ConfigNode;
 import io.trireme.api.names.Names;
-import io.trireme.apiserver.ConfigNode;
 import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.User;
 

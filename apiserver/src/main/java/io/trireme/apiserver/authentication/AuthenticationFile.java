@@ -1,6 +1,6 @@
 package io.trireme.apiserver.authentication;
 
-import io.trireme.apiserver.ConfigNode;
+import io.trireme.api.codec.ConfigNode;
 
 import java.util.ArrayList;
 import java.util.HashSet;

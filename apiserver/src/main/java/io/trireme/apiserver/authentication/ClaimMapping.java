@@ -1,8 +1,8 @@
 package io.trireme.apiserver.authentication;
 
 import io.trireme.api.cel.ClaimExpression;
+import io.trireme.api.codec.ConfigNode;
 import io.trireme.api.text.GoText;
-import io.trireme.apiserver.ConfigNode;
 
 import tools.jackson.databind.JsonNode;
 

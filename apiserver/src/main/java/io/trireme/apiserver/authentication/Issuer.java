@@ -2,8 +2,8 @@ package io.trireme.apiserver.authentication;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.codec.ConfigNode;
 import io.trireme.api.pem.PeerCertificates;
-import io.trireme.apiserver.ConfigNode;
 import io.trireme.apiserver.upstream.ConfiguredCalls;
 import io.trireme.apiserver.upstream.UpstreamTls;
 import io.trireme.serving.client.UrlAuthority;

@@ -1,5 +1,6 @@
 package io.trireme.apiserver.authentication;
 
+import io.trireme.api.cache.ExpiringCache;
 import io.trireme.apiserver.tokens.TokenVerdict;
 
 import java.time.Duration;
@@ -17,7 +18,7 @@ final class JwtAuthenticators {
     private final Map<String, Authenticator> byIssuer = new TreeMap<>();
     private final InstantSource clock;
     private final LongSupplier nanoTime;
-    private final TokenCache accepted;
+    private final ExpiringCache<String, TokenVerdict> accepted;
 
     private record Authenticator(
             AuthenticationFile.Jwt config, IssuerKeys keys, DistributedClaims distributed) {}
@@ -26,7 +27,7 @@ final class JwtAuthenticators {
     JwtAuthenticators(InstantSource clock, LongSupplier nanoTime) {
         this.clock = clock;
         this.nanoTime = nanoTime;
-        this.accepted = new TokenCache(nanoTime);
+        this.accepted = TokenCache.create(nanoTime);
     }
 
     /** The successor of this set. It keeps the keys of issuers that are reached as before. */

@@ -1,5 +1,6 @@
 package io.trireme.apiserver.authentication;
 
+import io.trireme.api.cache.ExpiringCache;
 import io.trireme.api.codec.Json;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.status.ApiStatus;
@@ -36,7 +37,7 @@ final class TokenWebhook {
 
     private final AuthenticationConfig.Webhook config;
     private final KubeconfigWebhook webhook;
-    private final TokenCache cache;
+    private final ExpiringCache<String, TokenVerdict> cache;
 
     /** Guarded by itself. */
     private final Map<String, CompletableFuture<TokenVerdict>> calls = new HashMap<>();
@@ -44,7 +45,7 @@ final class TokenWebhook {
     TokenWebhook(AuthenticationConfig.Webhook config, LongSupplier nanoTime) throws IOException {
         this.config = config;
         this.webhook = KubeconfigWebhook.read(config.kubeconfig());
-        this.cache = new TokenCache(nanoTime);
+        this.cache = TokenCache.create(nanoTime);
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.trireme.apiserver.authentication;
 
 import io.trireme.api.cel.ClaimExpression;
+import io.trireme.api.codec.ConfigNode;
 import io.trireme.api.names.Names;
-import io.trireme.apiserver.ConfigNode;
 import io.trireme.apiserver.User;
 
 import tools.jackson.databind.JsonNode;

@@ -1,7 +1,7 @@
 package io.trireme.apiserver.authentication;
 
 import io.trireme.api.cel.ClaimExpression;
-import io.trireme.apiserver.ConfigNode;
+import io.trireme.api.codec.ConfigNode;
 
 import tools.jackson.databind.JsonNode;
 

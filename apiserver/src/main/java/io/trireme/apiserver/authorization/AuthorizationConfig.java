@@ -1,9 +1,9 @@
 package io.trireme.apiserver.authorization;
 
 import io.trireme.api.cel.AccessConditions;
+import io.trireme.api.codec.ConfigNode;
 import io.trireme.api.names.Names;
 import io.trireme.api.text.Durations;
-import io.trireme.apiserver.ConfigNode;
 import io.trireme.apiserver.rbac.Authorizer.Link;
 import io.trireme.apiserver.rbac.Decision;
 import io.trireme.apiserver.upstream.KubeconfigWebhook;

@@ -2,6 +2,7 @@ package io.trireme.apiserver.authorization;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.cache.ExpiringCache;
 import io.trireme.api.codec.Json;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.status.ApiStatusException;
@@ -14,7 +15,6 @@ import io.trireme.apiserver.upstream.WebhookException;
 
 import tools.jackson.databind.JsonNode;
 
-import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -25,18 +25,14 @@ final class WebhookAuthorizer implements Authorizer.Link {
 
     private static final int ENTRY_CHARS_MAX = 10_000;
 
-    private record Cached(Decision decision, long expiryNanos, int chars) {}
-
     private final AuthorizationConfig.Webhook config;
-    private final LongSupplier nanoTime;
 
-    // Guarded by this. By the review's text, least recently used first.
-    private final LinkedHashMap<String, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
-    private int cacheChars;
+    /** By the review's text. */
+    private final ExpiringCache<String, Decision> cache;
 
     WebhookAuthorizer(AuthorizationConfig.Webhook config, LongSupplier nanoTime) {
         this.config = config;
-        this.nanoTime = nanoTime;
+        this.cache = new ExpiringCache<>(CACHE_CHARS_MAX, WebhookAuthorizer::chars, nanoTime);
     }
 
     @Override
@@ -55,7 +51,7 @@ final class WebhookAuthorizer implements Authorizer.Link {
             return Decision.NO_OPINION;
         }
         String review = ReviewSpec.review(spec, config.version()).toString();
-        return findCached(review).orElseGet(() -> ask(review));
+        return cache.find(review).orElseGet(() -> ask(review));
     }
 
     private Decision ask(String review) {
@@ -97,24 +93,14 @@ final class WebhookAuthorizer implements Authorizer.Link {
         return new Decision(allowed && !denied, denied, Fields.text(status, "reason"), error);
     }
 
-    private synchronized Optional<Decision> findCached(String review) {
-        return Optional.ofNullable(cache.get(review))
-                .filter(cached -> cached.expiryNanos - nanoTime.getAsLong() > 0)
-                .map(Cached::decision);
+    private static int chars(String review, Decision decision) {
+        return review.length() + decision.reason().length();
     }
 
-    private synchronized void remember(String review, Decision decision) {
+    private void remember(String review, Decision decision) {
         var ttl = decision.allowed() ? config.authorizedTtl() : config.unauthorizedTtl();
-        int chars = review.length() + decision.reason().length();
-        if (ttl.isZero() || chars > ENTRY_CHARS_MAX) {
-            return;
-        }
-        var replaced =
-                cache.put(
-                        review, new Cached(decision, nanoTime.getAsLong() + ttl.toNanos(), chars));
-        cacheChars += chars - (replaced == null ? 0 : replaced.chars);
-        while (cacheChars > CACHE_CHARS_MAX) {
-            cacheChars -= cache.pollFirstEntry().getValue().chars;
+        if (!ttl.isZero() && chars(review, decision) <= ENTRY_CHARS_MAX) {
+            cache.put(review, decision, ttl);
         }
     }
 }

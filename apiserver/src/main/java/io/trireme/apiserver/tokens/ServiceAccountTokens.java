@@ -1,7 +1,9 @@
 package io.trireme.apiserver.tokens;
 
 import io.trireme.api.GroupResource;
+import io.trireme.api.cache.LruMaps;
 import io.trireme.api.text.GoText;
+import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.tokens.TokenClaims.Reference;
 
@@ -33,7 +35,9 @@ public final class ServiceAccountTokens {
     private final BoundObjects objects;
     private final InstantSource clock;
     private final LegacyTokens legacy;
-    private final VerifiedTokens verified = new VerifiedTokens();
+
+    /** The digests of tokens with a valid signature, which is too costly to check per request. */
+    private final Map<String, Boolean> verified = LruMaps.atMost(4096);
 
     public ServiceAccountTokens(TokenIssuer issuer, BoundObjects objects, InstantSource clock) {
         this.issuer = issuer;
@@ -55,11 +59,12 @@ public final class ServiceAccountTokens {
         if (parsed.isEmpty() || !isOurs(parsed.get().issuer())) {
             return new TokenVerdict.Unknown();
         }
-        if (!verified.contains(token)) {
+        String digest = Sha256.hex(token);
+        if (verified.get(digest) == null) {
             if (!parsed.get().isSignedBy(issuer.keys())) {
                 return new TokenVerdict.Refused("invalid signature, no keys found");
             }
-            verified.add(token);
+            verified.put(digest, true);
         }
         boolean old = parsed.get().issuer().equals(LegacyTokens.ISSUER);
         var claims = TokenClaims.of(parsed.get().claims());

@@ -1,5 +1,8 @@
 package io.trireme.apiserver.upstream;
 
+import io.trireme.api.io.IpLiteral;
+import io.trireme.api.names.IpRange;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -16,10 +19,10 @@ public final class AllowedDestinations {
     private static final AllowedDestinations LOOPBACK = of(List.of("127.0.0.0/8", "::1/128"));
     private static final String LOOPBACK_NAME = "localhost";
 
-    private final List<Network> networks;
+    private final List<IpRange> networks;
     private final UnaryOperator<InetAddress> translation;
 
-    private AllowedDestinations(List<Network> networks, UnaryOperator<InetAddress> translation) {
+    private AllowedDestinations(List<IpRange> networks, UnaryOperator<InetAddress> translation) {
         this.translation = translation;
         this.networks = List.copyOf(networks);
     }
@@ -35,7 +38,14 @@ public final class AllowedDestinations {
      */
     public static AllowedDestinations of(List<String> networks) {
         return new AllowedDestinations(
-                networks.stream().map(Network::parse).toList(), UnaryOperator.identity());
+                networks.stream().map(AllowedDestinations::network).toList(),
+                UnaryOperator.identity());
+    }
+
+    private static IpRange network(String text) {
+        return IpLiteral.parseRange(text)
+                .orElseThrow(
+                        () -> new IllegalArgumentException("\"" + text + "\" is not a network"));
     }
 
     /**
@@ -47,7 +57,7 @@ public final class AllowedDestinations {
     }
 
     public boolean allows(InetAddress address) {
-        return networks.stream().anyMatch(network -> network.contains(address));
+        return networks.stream().anyMatch(network -> network.holds(IpLiteral.fromInet(address)));
     }
 
     /**
@@ -81,7 +91,7 @@ public final class AllowedDestinations {
         if (host.equalsIgnoreCase(LOOPBACK_NAME)) {
             return List.of(InetAddress.getLoopbackAddress());
         }
-        if (networks.stream().allMatch(network -> network.address().isLoopbackAddress())) {
+        if (networks.stream().allMatch(network -> network.address().isLoopback())) {
             throw new DestinationRefusedException(host, this);
         }
         return List.of(InetAddress.getAllByName(host));
@@ -89,7 +99,7 @@ public final class AllowedDestinations {
 
     @Override
     public String toString() {
-        return networks.stream().map(Network::toString).collect(Collectors.joining(","));
+        return networks.stream().map(IpRange::toString).collect(Collectors.joining(","));
     }
 
     /** The host lies outside of all allowed networks. */

@@ -2,6 +2,7 @@ package io.trireme.apiserver.upstream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.io.IpLiteral;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.serving.client.UrlAuthority;
 
@@ -112,11 +113,8 @@ final class ProxyVariables {
             return host.equals(domain)
                     || host.endsWith(domain.startsWith(".") ? domain : "." + domain);
         }
-        try {
-            return Network.parse(entry).contains(address.get());
-        } catch (IllegalArgumentException _) {
-            // The entry is a domain, which covers no address.
-            return false;
-        }
+        return IpLiteral.parseRange(entry)
+                .filter(range -> range.holds(IpLiteral.fromInet(address.get())))
+                .isPresent();
     }
 }

@@ -1,5 +1,6 @@
 package io.trireme.apiserver.upstream;
 
+import io.trireme.api.io.SslContexts;
 import io.trireme.api.pem.PeerCertificates;
 
 import org.slf4j.Logger;
@@ -8,17 +9,12 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 
 /** The CAs that this machine trusts, from the places where Go programs look for them. */
 final class SystemCas {
@@ -37,7 +33,7 @@ final class SystemCas {
 
     private SystemCas() {}
 
-    /** The JVM's list serves if the operator has named a trust store, or the machine has no CAs. */
+    /** The JVM's CAs count too, unless the operator names CAs. A named trust store counts alone. */
     static Set<X509Certificate> load(Map<String, String> environment) {
         if (System.getProperty("javax.net.ssl.trustStore") != null) {
             return ofJvm();
@@ -55,7 +51,10 @@ final class SystemCas {
                 (directories.isEmpty() ? DIRECTORIES : directories).split(":", -1)) {
             files(directory).forEach(file -> cas.addAll(read(file, seen)));
         }
-        return cas.isEmpty() && bundle.isEmpty() && directories.isEmpty() ? ofJvm() : cas;
+        if (bundle.isEmpty() && directories.isEmpty()) {
+            cas.addAll(ofJvm());
+        }
+        return cas;
     }
 
     private static List<Path> files(String directory) {
@@ -87,13 +86,6 @@ final class SystemCas {
     }
 
     private static Set<X509Certificate> ofJvm() {
-        try {
-            var factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init((KeyStore) null);
-            var trust = (X509TrustManager) factory.getTrustManagers()[0];
-            return new LinkedHashSet<>(List.of(trust.getAcceptedIssuers()));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("the JDK's trusted CAs cannot be used", e);
-        }
+        return new LinkedHashSet<>(List.of(SslContexts.trustingJvmCas().getAcceptedIssuers()));
     }
 }

@@ -2,6 +2,7 @@ package io.trireme.apiserver.upstream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.cache.LruMaps;
 import io.trireme.api.codec.Json;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiRequest;
@@ -12,7 +13,6 @@ import io.trireme.apiserver.upstream.UpstreamException.Reason;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -30,15 +30,7 @@ public final class WebhookCalls {
     private final ServiceEndpoints services;
 
     /** By CA bundle, the newest; sessions are resumed. Guarded by this. */
-    private final Map<String, UpstreamTls> trusts =
-            new LinkedHashMap<>(16, 0.75f, true) {
-                private static final long serialVersionUID = 1;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<String, UpstreamTls> eldest) {
-                    return size() > KEPT_MAX;
-                }
-            };
+    private final Map<String, UpstreamTls> trusts = LruMaps.atMost(KEPT_MAX);
 
     public WebhookCalls(Upstream upstream, ServiceEndpoints services) {
         this.upstream = upstream;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.io.IpLiteral;
 import io.trireme.apiserver.upstream.AllowedDestinations.DestinationRefusedException;
 
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,7 @@ final class AllowedDestinationsTest {
                         () -> AllowedDestinations.loopback().resolve("10.96.0.10"));
         assertEquals(
                 "this API server may not call 10.96.0.10, only addresses in"
-                        + " 127.0.0.0/8,0:0:0:0:0:0:0:1/128 (allowed-destinations)",
+                        + " 127.0.0.0/8,::1/128 (allowed-destinations)",
                 refused.getMessage());
     }
 

@@ -1,5 +1,7 @@
 package io.trireme.chaos.machines;
 
+import io.trireme.api.io.Durable;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +28,7 @@ public final class FsyncDelay {
     }
 
     public void set(Duration perFsync) throws IOException {
-        AtomicText.write(file, perFsync.toMillis() + "\n");
+        Durable.write(file, perFsync.toMillis() + "\n");
     }
 
     /** Each fsync fails with EIO until a delay is set. */

@@ -1,9 +1,6 @@
 package io.trireme.chaos.targets;
 
-import io.trireme.api.codec.YamlTrees;
-import io.trireme.api.status.ApiStatusException;
-
-import tools.jackson.databind.JsonNode;
+import io.trireme.api.codec.ConfigNode;
 
 import java.io.IOException;
 import java.net.URI;
@@ -79,37 +76,20 @@ public record TargetFile(
             throw new TargetFileException("there is no file " + file);
         }
         try {
-            var parsed = YamlTrees.parseFile(Files.readAllBytes(file));
-            if (!parsed.duplicateFields().isEmpty()) {
-                throw new TargetFileException(parsed.duplicateFields().getFirst());
-            }
-            return parse(file.toAbsolutePath().normalize(), parsed.value());
-        } catch (ApiStatusException | TargetFileException e) {
+            var root = new ConfigNode(ConfigNode.tree(Files.readAllBytes(file)), "", true);
+            return parse(file.toAbsolutePath().normalize(), root);
+        } catch (IllegalArgumentException | TargetFileException e) {
             throw new TargetFileException(file + ": " + e.getMessage());
         }
     }
 
-    private static TargetFile parse(Path file, JsonNode value) {
-        var root =
-                new Mapping(
-                        "",
-                        value,
-                        List.of(
-                                "kubeconfig",
-                                "encryption-key",
-                                "image",
-                                "timeout",
-                                "commands",
-                                "machines"));
-        Path kubeconfig = existing(file, "kubeconfig", root.require("kubeconfig"));
-        JsonNode list = value.path("machines");
-        if (!list.isArray() || list.isEmpty()) {
-            throw new TargetFileException("machines must be a list with one entry for each server");
-        }
+    private static TargetFile parse(Path file, ConfigNode root) {
+        root.allowOnly("kubeconfig", "encryption-key", "image", "timeout", "commands", "machines");
+        Path kubeconfig = existing(file, "kubeconfig", requireText(root.field("kubeconfig")));
         Map<Action, String> shared = commands(root);
         var machines = new ArrayList<Machine>();
-        for (JsonNode entry : list) {
-            Machine machine = machine("machines[" + machines.size() + "].", entry, shared);
+        for (ConfigNode entry : root.field("machines").requireItems()) {
+            Machine machine = machine(entry, shared);
             if (machines.stream().anyMatch(other -> other.name().equals(machine.name()))) {
                 throw new TargetFileException("machines has " + machine.name() + " twice");
             }
@@ -118,15 +98,16 @@ public record TargetFile(
         return new TargetFile(
                 file,
                 kubeconfig,
-                root.find("encryption-key").map(name -> existing(file, "encryption-key", name)),
-                root.find("image"),
-                duration(root.find("timeout").orElse("2m")),
+                findText(root, "encryption-key")
+                        .map(name -> existing(file, "encryption-key", name)),
+                findText(root, "image"),
+                duration(root.field("timeout")),
                 machines);
     }
 
-    private static Machine machine(String prefix, JsonNode value, Map<Action, String> shared) {
-        var entry = new Mapping(prefix, value, List.of("name", "host", "api", "node", "commands"));
-        String name = entry.require("name");
+    private static Machine machine(ConfigNode entry, Map<Action, String> shared) {
+        entry.allowOnly("name", "host", "api", "node", "commands");
+        String name = requireText(entry.field("name"));
         var commands = new EnumMap<Action, String>(Action.class);
         commands.putAll(shared);
         commands.putAll(commands(entry));
@@ -139,21 +120,18 @@ public record TargetFile(
         }
         return new Machine(
                 name,
-                entry.find("host").orElse(name),
-                entry.find("api").map(text -> address(prefix + "api", text)),
-                entry.find("node").orElse(name),
+                findText(entry, "host").orElse(name),
+                findText(entry, "api").map(text -> address(entry.field("api").path(), text)),
+                findText(entry, "node").orElse(name),
                 commands);
     }
 
-    private static Map<Action, String> commands(Mapping parent) {
+    private static Map<Action, String> commands(ConfigNode parent) {
         var commands = new EnumMap<Action, String>(Action.class);
-        if (parent.value().has("commands")) {
-            var given =
-                    new Mapping(
-                            parent.prefix() + "commands.", parent.value().get("commands"), ACTIONS);
-            for (Action action : Action.values()) {
-                given.find(action.key()).ifPresent(script -> commands.put(action, script));
-            }
+        ConfigNode given = parent.field("commands");
+        given.allowOnly(ACTIONS.toArray(String[]::new));
+        for (Action action : Action.values()) {
+            findText(given, action.key()).ifPresent(script -> commands.put(action, script));
         }
         return commands;
     }
@@ -169,8 +147,8 @@ public record TargetFile(
         return path;
     }
 
-    private static Duration duration(String text) {
-        var match = DURATION.matcher(text);
+    private static Duration duration(ConfigNode node) {
+        var match = DURATION.matcher(node.isSet() ? node.value().asString("") : "2m");
         if (!match.matches()) {
             throw new TargetFileException("timeout must be a duration such as 30s or 2m");
         }
@@ -193,45 +171,15 @@ public record TargetFile(
         }
     }
 
-    /** A YAML mapping with known keys. Errors never quote a value, which may be a secret. */
-    private record Mapping(String prefix, JsonNode value, List<String> keys) {
-        Mapping {
-            String known = String.join(", ", keys);
-            if (value == null || !value.isObject()) {
-                String name =
-                        prefix.isEmpty() ? "the file" : prefix.substring(0, prefix.length() - 1);
-                throw new TargetFileException(name + " must be a mapping with the keys " + known);
-            }
-            for (String key : value.propertyNames()) {
-                if (!keys.contains(key)) {
-                    throw new TargetFileException(
-                            "unknown key " + prefix + key + "; the keys are " + known);
-                }
-            }
-        }
+    private static Optional<String> findText(ConfigNode parent, String key) {
+        ConfigNode node = parent.field(key);
+        return node.value().isMissingNode() ? Optional.empty() : Optional.of(requireText(node));
+    }
 
-        Optional<String> find(String key) {
-            if (!value.has(key)) {
-                return Optional.empty();
-            }
-            JsonNode text = value.get(key);
-            if (text.isNull() || (text.isString() && text.asString().isBlank())) {
-                throw new TargetFileException(prefix + key + " is empty");
-            }
-            if (!text.isString() || text.asString().contains("\0")) {
-                throw new TargetFileException(
-                        prefix
-                                + key
-                                + (key.equals("timeout")
-                                        ? " needs a unit, as in 30s or 2m"
-                                        : " must be text; put it in quotes"));
-            }
-            return Optional.of(text.asString());
+    private static String requireText(ConfigNode node) {
+        if (node.requireText().isBlank() || node.text().contains("\0")) {
+            throw node.error("must not be blank or contain NUL");
         }
-
-        String require(String key) {
-            return find(key)
-                    .orElseThrow(() -> new TargetFileException(prefix + key + " is missing"));
-        }
+        return node.text();
     }
 }

@@ -71,23 +71,24 @@ final class TargetFileTest {
             delimiter = '|',
             textBlock =
                     """
-                    '' | the file must be a mapping
+                    '' | kubeconfig: Required value
+                    [a] | the file: Invalid value: must be an object
                     'a: [' | yaml: line
-                    {machines: [{name: a}]} | kubeconfig is missing
+                    {machines: [{name: a}]} | kubeconfig: Required value
                     {kubeconfig: absent, machines: [{name: a}]} | kubeconfig: there is no file
                     {kubeconfig: k, kubeconfig: k} | already set
-                    {kubeconfig: k, machine: []} | unknown key machine; the keys are kubeconfig,
-                    {kubeconfig: k, machines: []} | machines must be a list
-                    {kubeconfig: k, machines: [a]} | machines[0] must be a mapping
-                    {kubeconfig: k, machines: [{host: a}]} | machines[0].name is missing
+                    {kubeconfig: k, machine: []} | unknown field "machine"; the fields are kubeconfig,
+                    {kubeconfig: k, machines: []} | machines: must be a list
+                    {kubeconfig: k, machines: [a]} | machines[0]: Invalid value: must be an object
+                    {kubeconfig: k, machines: [{host: a}]} | machines[0].name: Required value
                     {kubeconfig: k, machines: [{name: a}, {name: a}]} | machines has a twice
                     {kubeconfig: k, machines: [{name: a, api: "https://u:hunter2@a"}]} | machines[0].api must have the form
-                    {kubeconfig: k, machines: [{name: a, commands: {kil: x}}]} | unknown key machines[0].commands.kil
+                    {kubeconfig: k, machines: [{name: a, commands: {kil: x}}]} | unknown field "machines[0].commands.kil"
                     {kubeconfig: k, machines: [{name: a}], commands: {kill: x}} | a has the command kill but not start
                     {kubeconfig: k, machines: [{name: a}], commands: {partition: x}} | partition but not heal
-                    {kubeconfig: k, machines: [{name: a}], commands: {start: " "}} | commands.start is empty
-                    {kubeconfig: k, machines: [{name: a}], commands: {start: [hunter2]}} | commands.start must be text
-                    {kubeconfig: k, machines: [{name: a}], timeout: 30} | timeout needs a unit
+                    {kubeconfig: k, machines: [{name: a}], commands: {start: " "}} | commands.start: must not be blank
+                    {kubeconfig: k, machines: [{name: a}], commands: {start: [hunter2]}} | commands.start: Invalid value: must be a string
+                    {kubeconfig: k, machines: [{name: a}], timeout: 30} | timeout must be a duration such as 30s
                     {kubeconfig: k, machines: [{name: a}], timeout: 0s} | timeout must be a duration
                     {kubeconfig: k, machines: [{name: a}], encryption-key: absent} | encryption-key: there is no file
                     """)

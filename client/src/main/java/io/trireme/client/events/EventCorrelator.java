@@ -1,10 +1,10 @@
 package io.trireme.client.events;
 
+import io.trireme.api.cache.LruMaps;
 import io.trireme.client.queue.TokenBucket;
 
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -52,9 +52,9 @@ final class EventCorrelator {
 
     private record Written(String eventName, int count) {}
 
-    private final Map<Similar, Group> groups = recent();
-    private final Map<Note, Written> written = recent();
-    private final Map<String, TokenBucket> buckets = recent();
+    private final Map<Similar, Group> groups = LruMaps.atMost(REMEMBERED_MAX);
+    private final Map<Note, Written> written = LruMaps.atMost(REMEMBERED_MAX);
+    private final Map<String, TokenBucket> buckets = LruMaps.atMost(REMEMBERED_MAX);
 
     Decision decide(Note note, long now) {
         var counted = aggregated(note, now);
@@ -104,14 +104,5 @@ final class EventCorrelator {
     /** The Event is gone from the server: the next note of this kind is a new one. */
     void gone(Note note) {
         written.remove(note);
-    }
-
-    private static <K, V> Map<K, V> recent() {
-        return new LinkedHashMap<>(16, 0.75f, true) {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-                return size() > REMEMBERED_MAX;
-            }
-        };
     }
 }

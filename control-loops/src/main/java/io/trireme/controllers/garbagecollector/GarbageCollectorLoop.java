@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
+import io.trireme.api.cache.LruMaps;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.MetadataCaches;
@@ -61,8 +62,8 @@ public final class GarbageCollectorLoop {
     /** The controller, watching from now on. */
     public static ControlLoop of(MetadataCaches caches, int workers, MetricRegistry metrics) {
         WorkQueue<GcKey> queue = QueueLoop.queue(NAME, metrics);
-        Set<GoneOwner> gone = Absences.remembered();
-        Set<String> unseen = Absences.remembered();
+        Set<GoneOwner> gone = LruMaps.setOfAtMost(OwnerLookup.ABSENT_MAX);
+        Set<String> unseen = LruMaps.setOfAtMost(OwnerLookup.ABSENT_MAX);
         caches.addHandlers(new Wakers(queue, caches, gone, unseen)::handler);
         return new QueueLoop<>(
                 NAME,

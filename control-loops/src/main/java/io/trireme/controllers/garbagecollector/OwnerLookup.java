@@ -3,6 +3,7 @@ package io.trireme.controllers.garbagecollector;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
+import io.trireme.api.cache.LruMaps;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ObjectKey;
 import io.trireme.controllers.cache.MetadataCaches;
@@ -20,6 +21,9 @@ import java.util.Set;
  * dependent. Workers share it.
  */
 final class OwnerLookup {
+    /** The missing objects to remember. A forgotten one is looked up again. */
+    static final int ABSENT_MAX = 500;
+
     private record Place(String apiVersion, String kind, ObjectKey object, String uid) {}
 
     private final ApiClient client;
@@ -31,7 +35,7 @@ final class OwnerLookup {
      * What the server did not have, so that an owner of thousands is asked for once. It never will:
      * no two objects have the same uid.
      */
-    private final Set<Place> absent = Absences.remembered();
+    private final Set<Place> absent = LruMaps.setOfAtMost(ABSENT_MAX);
 
     OwnerLookup(ApiClient client, MetadataCaches caches, Set<GoneOwner> gone) {
         this.client = MetadataTransport.overObjects(client);

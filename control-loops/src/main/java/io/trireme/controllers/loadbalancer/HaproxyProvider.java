@@ -3,6 +3,7 @@ package io.trireme.controllers.loadbalancer;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
+import io.trireme.api.io.Durable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 
@@ -162,10 +162,7 @@ public final class HaproxyProvider implements LoadBalancerProvider {
         if (text.isEmpty()) {
             Files.deleteIfExists(file(service, CONFIG));
         } else {
-            Files.move(
-                    Files.writeString(file(service, ".new"), text.get()),
-                    file(service, CONFIG),
-                    StandardCopyOption.ATOMIC_MOVE);
+            Durable.write(file(service, CONFIG), text.get());
         }
     }
 

@@ -2,6 +2,7 @@ package io.trireme.controllers.loop;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.trireme.api.cache.LruMaps;
 
 import java.util.Map;
 
@@ -16,7 +17,7 @@ public final class AlteredWrites {
     private record Write(String resourceVersion, Object content) {}
 
     /** By the object's uid. A write that is evicted is only repeated once more. */
-    private final Map<String, Write> writes = RecentEntries.atMost(ENTRIES_MAX);
+    private final Map<String, Write> writes = LruMaps.atMost(ENTRIES_MAX);
 
     /**
      * Whether the same content was sent before, and the object is still as that write left it.

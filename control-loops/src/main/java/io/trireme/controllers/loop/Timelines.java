@@ -1,5 +1,6 @@
 package io.trireme.controllers.loop;
 
+import io.trireme.api.cache.LruMaps;
 import io.trireme.controllers.workload.Timeline;
 
 import java.time.Duration;
@@ -23,7 +24,7 @@ public final class Timelines<K> {
     private final LeaderTerm term;
 
     /** The steady times of the timestamps that the last reconcile of a key used. */
-    private final Map<K, Map<Instant, Instant>> known = RecentEntries.atMost(KEYS_MAX);
+    private final Map<K, Map<Instant, Instant>> known = LruMaps.atMost(KEYS_MAX);
 
     public Timelines(LeaderTerm term) {
         this.term = term;

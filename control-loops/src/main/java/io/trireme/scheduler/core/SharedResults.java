@@ -1,12 +1,12 @@
 package io.trireme.scheduler.core;
 
+import io.trireme.api.cache.LruMaps;
 import io.trireme.scheduler.framework.Plugin;
 import io.trireme.scheduler.framework.PodInfo;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
+import java.util.Map;
 
 /**
  * The results of node-local plugins by node, shared among pods with the same signature. A result is
@@ -41,8 +41,7 @@ final class SharedResults<T> {
         }
     }
 
-    private final SequencedMap<List<Object>, Table<T>> tables =
-            new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<List<Object>, Table<T>> tables = LruMaps.atMost(SIGNATURES_MAX);
 
     /** A signature's first pod gets a table that keeps nothing, so unique pods allocate none. */
     Table<T> table(List<? extends Enabled<?>> plugins, PodInfo pod, int nodeCount) {
@@ -55,9 +54,6 @@ final class SharedResults<T> {
         if (table == null || table.generations.length < nodeCount) {
             table = new Table<>(table == null ? 0 : nodeCount + nodeCount / 8);
             tables.put(signature, table);
-            if (tables.size() > SIGNATURES_MAX) {
-                tables.pollFirstEntry();
-            }
         }
         return table;
     }

@@ -1,5 +1,9 @@
 package io.trireme.scheduler.framework;
 
+import static java.util.stream.Collectors.toCollection;
+
+import io.trireme.api.codec.ConfigNode;
+
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -65,32 +69,24 @@ public final class PluginArguments {
     }
 
     public boolean bool(String name, boolean fallback) {
-        JsonNode value = field(name);
-        if (!isAbsent(value) && !value.isBoolean()) {
-            throw invalid(name, "must be true or false, not " + value);
-        }
-        return isAbsent(value) ? fallback : value.booleanValue();
+        return node(name).flag(fallback);
     }
 
     public String string(String name, String fallback) {
-        return has(name) ? text(name, field(name)) : fallback;
+        return has(name) ? node(name).text() : fallback;
     }
 
     public List<String> strings(String name) {
-        return elements(name).stream().map(value -> text(name, value)).toList();
+        return node(name).texts();
     }
 
     /** A nested object, which is empty if absent. */
     public PluginArguments object(String name) {
-        return child(path + "." + name, field(name));
+        return child(node(name));
     }
 
     public List<PluginArguments> objects(String name) {
-        var objects = new ArrayList<PluginArguments>();
-        for (JsonNode element : elements(name)) {
-            objects.add(child(path + "." + name + "[" + objects.size() + "]", element));
-        }
-        return objects;
+        return node(name).items().stream().map(this::child).collect(toCollection(ArrayList::new));
     }
 
     /** A field that holds an API type, such as a NodeAffinity, or an array of one. */
@@ -120,25 +116,14 @@ public final class PluginArguments {
         children.forEach(PluginArguments::rejectUnknownFields);
     }
 
-    private PluginArguments child(String childPath, JsonNode value) {
-        var child = new PluginArguments(childPath, value);
+    private PluginArguments child(ConfigNode node) {
+        var child = new PluginArguments(node.path(), node.value());
         children.add(child);
         return child;
     }
 
-    private String text(String name, JsonNode value) {
-        if (!value.isString()) {
-            throw invalid(name, "must be a string, not " + value);
-        }
-        return value.stringValue();
-    }
-
-    private List<JsonNode> elements(String name) {
-        JsonNode value = field(name);
-        if (!isAbsent(value) && !value.isArray()) {
-            throw invalid(name, "must be a list, not " + value);
-        }
-        return value.valueStream().toList();
+    private ConfigNode node(String name) {
+        return new ConfigNode(field(name), path + "." + name);
     }
 
     private static boolean isAbsent(JsonNode value) {

@@ -1,6 +1,7 @@
 package io.trireme.scheduler.topology;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.trireme.api.cache.LruMaps;
 import io.trireme.api.pod.Tolerations;
 import io.trireme.scheduler.framework.ClusterEvent;
 import io.trireme.scheduler.framework.Fields;
@@ -9,8 +10,7 @@ import io.trireme.scheduler.framework.PodInfo;
 import io.trireme.scheduler.framework.Snapshot;
 
 import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -24,9 +24,8 @@ public final class DomainIndex {
     private record Query(PodMatcher pods, Partition partition) {}
 
     private final Snapshot snapshot;
-    private final SequencedMap<Partition, Domains> partitions =
-            new LinkedHashMap<>(16, 0.75f, true);
-    private final SequencedMap<Query, DomainCounts> counts = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Partition, Domains> partitions = LruMaps.atMost(COUNTS_MAX);
+    private final Map<Query, DomainCounts> counts = LruMaps.atMost(COUNTS_MAX);
 
     public DomainIndex(Snapshot snapshot) {
         this.snapshot = snapshot;
@@ -53,16 +52,8 @@ public final class DomainIndex {
                         snapshot.findNode(pod.nodeName()).orElseThrow());
             }
             counts.put(query, found);
-            trim(counts);
-            trim(partitions);
         }
         return found;
-    }
-
-    private static void trim(SequencedMap<?, ?> map) {
-        if (map.size() > COUNTS_MAX) {
-            map.pollFirstEntry();
-        }
     }
 
     public void podAdded(PodInfo pod, NodeInfo node) {

@@ -1,7 +1,7 @@
 package io.trireme.deploy.backup;
 
+import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.serving.Durable;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;

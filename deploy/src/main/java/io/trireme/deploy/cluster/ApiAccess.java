@@ -1,7 +1,8 @@
 package io.trireme.deploy.cluster;
 
-import io.trireme.api.codec.YamlTrees;
-import io.trireme.api.status.ApiStatusException;
+import io.trireme.api.io.KubeconfigContext;
+import io.trireme.api.io.SslContexts;
+import io.trireme.api.pem.Pem;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiUnreachableException;
@@ -12,16 +13,13 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.pki.ClusterPki.ClientFiles;
 
-import tools.jackson.databind.JsonNode;
-
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -48,72 +46,34 @@ public record ApiAccess(URI server, SSLContext tls, Optional<String> token, Stri
      */
     public static ApiAccess ofKubeconfig(Path file) throws IOException {
         try {
-            JsonNode root = YamlTrees.parseFile(Files.readAllBytes(file)).value();
-            JsonNode context = named(root, "context", root.path("current-context").asString(""));
-            JsonNode cluster = named(root, "cluster", context.path("cluster").asString(""));
-            JsonNode user = named(root, "user", context.path("user").asString(""));
-            URI server = URI.create(cluster.path("server").asString(""));
+            var context = KubeconfigContext.read(file);
+            URI server = URI.create(context.server());
             if (!"https".equals(server.getScheme()) || server.getHost() == null) {
                 throw new IllegalArgumentException("the server must be an https:// URL");
             }
-            byte[] ca = requirePem(file, cluster, "certificate-authority");
-            Optional<String> token = findToken(file, user);
-            boolean hasCertificate =
-                    user.has("client-certificate") || user.has("client-certificate-data");
-            if (token.isEmpty() && !hasCertificate) {
+            byte[] ca =
+                    context.findCa()
+                            .orElseThrow(
+                                    () ->
+                                            new IllegalArgumentException(
+                                                    "certificate-authority is missing"));
+            Optional<String> token = context.findToken();
+            var keys =
+                    context.findIdentity()
+                            .map(own -> SslContexts.presenting(own.chain(), own.key()));
+            if (token.isEmpty() && keys.isEmpty()) {
                 throw new IllegalArgumentException(
                         "the user needs a client certificate or a token; exec plugins are not supported");
             }
             SSLContext tls =
-                    hasCertificate
-                            ? TlsContexts.mutual(
-                                    ca,
-                                    requirePem(file, user, "client-certificate"),
-                                    requirePem(file, user, "client-key"))
-                            : TlsContexts.trusting(ca);
+                    SslContexts.of(
+                            SslContexts.trusting(Pem.certificates(ca)),
+                            keys.orElse(new KeyManager[0]));
             return new ApiAccess(
-                    server, tls, token, findText(context, "namespace").orElse(DEFAULT_NAMESPACE));
-        } catch (IllegalArgumentException | ApiStatusException e) {
+                    server, tls, token, context.findNamespace().orElse(DEFAULT_NAMESPACE));
+        } catch (IllegalArgumentException e) {
             throw new ConfigException("kubeconfig " + file + ": " + e.getMessage(), e);
         }
-    }
-
-    private static JsonNode named(JsonNode root, String kind, String name) {
-        return root.path(kind + "s")
-                .valueStream()
-                .filter(entry -> entry.path("name").asString("").equals(name))
-                .map(entry -> entry.path(kind))
-                .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "there is no " + kind + " \"" + name + '"'));
-    }
-
-    private static Optional<String> findText(JsonNode entry, String field) {
-        return Optional.of(entry.path(field).asString("").strip()).filter(text -> !text.isEmpty());
-    }
-
-    private static Optional<String> findToken(Path file, JsonNode user) throws IOException {
-        Optional<String> tokenFile = findText(user, "tokenFile");
-        return tokenFile.isPresent()
-                ? Optional.of(Files.readString(file.resolveSibling(tokenFile.get())).strip())
-                : findText(user, "token");
-    }
-
-    /** Paths are relative to the kubeconfig. */
-    private static byte[] requirePem(Path file, JsonNode entry, String field) throws IOException {
-        Optional<String> data = findText(entry, field + "-data");
-        if (data.isPresent()) {
-            return Base64.getMimeDecoder().decode(data.get());
-        }
-        return Files.readAllBytes(
-                file.resolveSibling(
-                        findText(entry, field)
-                                .orElseThrow(
-                                        () ->
-                                                new IllegalArgumentException(
-                                                        field + " is missing"))));
     }
 
     /** Sends a GET and returns the response, whatever its status. */

@@ -1,9 +1,9 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.ports.FreePorts;
-import io.trireme.serving.Durable;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -158,9 +158,8 @@ public record ClusterLayout(
         if (hasRealNodes()) {
             root.put("runtime", runtime.name()).put("uplink", uplink);
         }
-        Path temporary = folder.resolve(FILE + ".new");
-        Files.writeString(
-                temporary, JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n");
-        Durable.replace(temporary, folder.resolve(FILE));
+        Durable.write(
+                folder.resolve(FILE),
+                JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n");
     }
 }

@@ -1,10 +1,10 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.api.io.Durable;
 import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.pki.ClusterPki.ClientFiles;
-import io.trireme.serving.Durable;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -54,13 +54,10 @@ final class Kubeconfig {
                                 base64(client.ca()),
                                 base64(client.certificate()),
                                 base64(client.key()));
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(temporary);
-        Files.createFile(
-                temporary,
+        Durable.write(
+                file,
+                text,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(temporary, text);
-        Durable.replace(temporary, file);
     }
 
     /**

@@ -1,9 +1,10 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.api.io.Durable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -24,9 +25,7 @@ public final class ProcessFile {
 
     public void write(ProcessHandle process) throws IOException {
         String started = process.info().startInstant().map(Instant::toString).orElse("");
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
-        Files.writeString(temporary, process.pid() + " " + started + "\n");
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        Durable.write(file, process.pid() + " " + started + "\n");
     }
 
     /** The process, if it still runs. */

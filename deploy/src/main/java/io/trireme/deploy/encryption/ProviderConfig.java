@@ -1,5 +1,6 @@
 package io.trireme.deploy.encryption;
 
+import io.trireme.api.codec.ConfigNode;
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.deploy.config.ConfigException;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -44,39 +44,37 @@ record ProviderConfig(List<Rule> rules, List<Provider> providers) {
         try {
             var parsed = YamlTrees.parseFile(Files.readAllBytes(file.get()));
             require(parsed.duplicateFields().isEmpty(), "a field is given twice");
-            return parse(parsed.value());
+            return parse(new ConfigNode(parsed.value(), "", true));
         } catch (ApiStatusException e) {
             // The parser's other messages may quote a line with a key.
             throw new ConfigException(
                     e.status().message().endsWith(YamlTrees.SECOND_DOCUMENT)
                             ? source + ": " + YamlTrees.SECOND_DOCUMENT
                             : source + " is not valid YAML");
-        } catch (ConfigException e) {
+        } catch (ConfigException | IllegalArgumentException e) {
             throw new ConfigException(source + ": " + e.getMessage());
         }
     }
 
-    private static ProviderConfig parse(JsonNode root) {
-        requireFields(root, "the file", "apiVersion", "kind", "resources");
+    private static ProviderConfig parse(ConfigNode root) {
+        root.allowOnly("apiVersion", "kind", "resources");
         require(
-                root.path("apiVersion").asString("").equals("apiserver.config.k8s.io/v1")
-                        && root.path("kind").asString("").equals("EncryptionConfiguration"),
+                root.field("apiVersion").text().equals("apiserver.config.k8s.io/v1")
+                        && root.field("kind").text().equals("EncryptionConfiguration"),
                 "expected apiVersion apiserver.config.k8s.io/v1 and kind EncryptionConfiguration");
         var rules = new ArrayList<Rule>();
         var providers = new ArrayList<Provider>();
-        List<JsonNode> groups = list(root.path("resources"), "resources");
-        for (int i = 0; i < groups.size(); i++) {
-            String path = "resources[" + i + "]";
-            requireFields(groups.get(i), path, "resources", "providers");
-            var own = new ArrayList<List<Provider>>();
-            for (JsonNode node : list(groups.get(i).path("providers"), path + ".providers")) {
-                own.add(keys(node, path + ".providers[" + own.size() + "]"));
-            }
+        for (ConfigNode group : root.field("resources").requireItems()) {
+            group.allowOnly("resources", "providers");
+            var own =
+                    group.field("providers").requireItems().stream()
+                            .map(ProviderConfig::keys)
+                            .toList();
             own.forEach(providers::addAll);
             String writer =
                     own.getFirst().stream().map(Provider::id).findFirst().orElse(Rule.IDENTITY);
-            for (JsonNode name : list(groups.get(i).path("resources"), path + ".resources")) {
-                rules.add(rule(name.asString(""), writer, rules, path + ".resources"));
+            for (ConfigNode name : group.field("resources").requireItems()) {
+                rules.add(rule(name.text(), writer, rules, name.path()));
             }
         }
         return new ProviderConfig(List.copyOf(rules), List.copyOf(providers));
@@ -101,8 +99,10 @@ record ProviderConfig(List<Rule> rules, List<Provider> providers) {
     }
 
     /** The keys of one provider; none for identity. */
-    private static List<Provider> keys(JsonNode provider, String path) {
-        requireFields(provider, path, "aesgcm", "aescbc", "secretbox", "identity", "kms");
+    private static List<Provider> keys(ConfigNode node) {
+        node.allowOnly("aesgcm", "aescbc", "secretbox", "identity", "kms");
+        JsonNode provider = node.value();
+        String path = node.path();
         require(provider.size() == 1, path + " must name exactly one provider");
         require(
                 !provider.has("kms"),
@@ -111,25 +111,24 @@ record ProviderConfig(List<Rule> rules, List<Provider> providers) {
             return List.of();
         }
         var algorithm = Algorithm.valueOf(provider.propertyNames().iterator().next());
-        JsonNode body = provider.get(algorithm.name());
-        String at = path + "." + algorithm;
-        requireFields(body, at, "keys");
+        ConfigNode body = node.field(algorithm.name());
+        body.allowOnly("keys");
         var keys = new ArrayList<Provider>();
         var names = new TreeSet<String>();
-        for (JsonNode key : list(body.path("keys"), at + ".keys")) {
-            String keyPath = at + ".keys[" + keys.size() + "]";
-            requireFields(key, keyPath, "name", "secret");
-            String name = key.path("name").asString("");
-            require(!name.isEmpty() && names.add(name), keyPath + " needs a name of its own");
-            keys.add(new Provider(algorithm, name, secret(key, algorithm, keyPath + ".secret")));
+        for (ConfigNode key : body.field("keys").requireItems()) {
+            key.allowOnly("name", "secret");
+            String name = key.field("name").value().asString("");
+            require(!name.isEmpty() && names.add(name), key.path() + " needs a name of its own");
+            keys.add(new Provider(algorithm, name, secret(key.field("secret"), algorithm)));
         }
         return keys;
     }
 
-    private static byte[] secret(JsonNode key, Algorithm algorithm, String path) {
+    private static byte[] secret(ConfigNode node, Algorithm algorithm) {
+        String path = node.path();
         byte[] secret;
         try {
-            secret = Base64.getDecoder().decode(key.path("secret").asString("").strip());
+            secret = Base64.getDecoder().decode(node.value().asString("").strip());
         } catch (IllegalArgumentException _) {
             throw new ConfigException(path + " is not base64");
         }
@@ -138,17 +137,6 @@ record ProviderConfig(List<Rule> rules, List<Provider> providers) {
                 sizes.contains(secret.length),
                 "%s has %d bytes; expected one of %s".formatted(path, secret.length, sizes));
         return secret;
-    }
-
-    private static List<JsonNode> list(JsonNode node, String path) {
-        require(node.isArray() && !node.isEmpty(), path + " must be a list that is not empty");
-        return node.valueStream().toList();
-    }
-
-    private static void requireFields(JsonNode node, String path, String... known) {
-        require(
-                node.isObject() && Set.of(known).containsAll(node.propertyNames()),
-                path + " must be a mapping with no other fields than " + String.join(", ", known));
     }
 
     private static void require(boolean valid, String message) {

@@ -1,7 +1,7 @@
 package io.trireme.deploy.install;
 
+import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.serving.Durable;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;

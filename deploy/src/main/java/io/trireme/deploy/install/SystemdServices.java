@@ -1,9 +1,9 @@
 package io.trireme.deploy.install;
 
+import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.VirtualIpSettings;
 import io.trireme.node.linux.Commands;
-import io.trireme.serving.Durable;
 
 import java.io.IOException;
 import java.nio.file.Files;

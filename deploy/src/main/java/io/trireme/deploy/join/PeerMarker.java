@@ -1,8 +1,8 @@
 package io.trireme.deploy.join;
 
+import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
-import io.trireme.serving.Durable;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,12 +1,14 @@
 package io.trireme.deploy.localnodes;
 
+import static java.util.stream.Collectors.joining;
+
+import io.trireme.api.io.Durable;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
@@ -63,9 +65,7 @@ final class ClusterCgroups {
     }
 
     private void record(Cgroup root) throws IOException {
-        Path temporary = file.resolveSibling("cgroups.new");
-        Files.write(temporary, root.directories().stream().map(Path::toString).toList());
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        Durable.write(file, root.directories().stream().map(one -> one + "\n").collect(joining()));
     }
 
     private Cgroup root() throws IOException {

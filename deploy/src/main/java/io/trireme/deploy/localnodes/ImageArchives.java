@@ -2,6 +2,7 @@ package io.trireme.deploy.localnodes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.node.linux.Commands;
 
@@ -39,7 +40,7 @@ record ImageArchives(Path directory) {
         /** Replaces the archive that has the same names, if there is one. */
         void keep() throws IOException {
             String id = UUID.nameUUIDFromBytes(names.toString().getBytes(UTF_8)).toString();
-            Files.move(file, file.resolveSibling(id + SUFFIX), StandardCopyOption.ATOMIC_MOVE);
+            Durable.replace(file, file.resolveSibling(id + SUFFIX));
         }
 
         @Override
@@ -53,7 +54,7 @@ record ImageArchives(Path directory) {
         Path builtIn = Files.createDirectories(directory).resolve("busybox" + SUFFIX);
         if (Files.notExists(builtIn)) {
             BusyboxImages.build(Prerequisites.program("busybox"), staging());
-            Files.move(staging(), builtIn, StandardCopyOption.ATOMIC_MOVE);
+            Durable.replace(staging(), builtIn);
         }
         var archives = new ArrayList<Path>();
         try (var files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {

@@ -1,5 +1,6 @@
 package io.trireme.deploy.localnodes;
 
+import io.trireme.api.io.Durable;
 import io.trireme.deploy.cluster.AddressPlan;
 import io.trireme.deploy.cluster.ClusterProcesses;
 import io.trireme.deploy.cluster.LocalCluster;
@@ -13,7 +14,6 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,10 +102,7 @@ final class LocalNode {
 
     /** The agent notices a change, so the uplink can be switched while the node runs. */
     void writeResolvConf() throws IOException {
-        Path temporary = namespaces().file("/etc/resolv.conf.new");
-        Files.writeString(temporary, files.resolvConf());
-        Files.move(
-                temporary, temporary.resolveSibling("resolv.conf"), StandardCopyOption.ATOMIC_MOVE);
+        Durable.write(namespaces().file("/etc/resolv.conf"), files.resolvConf());
     }
 
     void startContainerd() throws IOException, InterruptedException {

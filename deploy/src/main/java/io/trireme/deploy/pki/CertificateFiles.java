@@ -1,6 +1,6 @@
 package io.trireme.deploy.pki;
 
-import io.trireme.serving.Durable;
+import io.trireme.api.io.Durable;
 
 import java.io.Closeable;
 import java.io.IOException;

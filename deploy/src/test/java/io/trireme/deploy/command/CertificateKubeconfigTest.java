@@ -42,7 +42,7 @@ final class CertificateKubeconfigTest {
                         text.withToken("n", "secret"),
                         "needs a client certificate, not a token",
                         "colour: red\n",
-                        "there is no context",
+                        "current-context is not set",
                         "",
                         "trireme kubeconfig",
                         "a: [",

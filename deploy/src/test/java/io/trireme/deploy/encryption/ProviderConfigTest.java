@@ -119,13 +119,15 @@ final class ProviderConfigTest {
             textBlock =
                     """
                     [secrets] | [kms: {name: vault}] | providers[0]: KMS is not supported
-                    [secrets] | [] | providers must be a list
+                    [secrets] | [] | providers: must be a list
                     [secrets] | [aesgcm: {keys: [{name: a, secret: c2VjcmV0}]}] | secret has 6 bytes
                     [secrets] | [aesgcm: {keys: [{name: a, secret: c2VjcmV0!}]}] | is not base64
                     [secrets] | [aesgcm: {keys: [{secret: c2VjcmV0}]}] | needs a name
                     [secrets] | [aesgcm: {keys: [{secret: c2VjcmV0] | is not valid YAML
                     [secrets] | [{identity: {}, aescbc: {}}] | exactly one provider
-                    [secrets] | [rot13: {}] | no other fields than
+                    [secrets] | [rot13: {}] | rot13"; the fields are aesgcm
+                    [secrets] | [aesgcm: {keys: [{"secret:c2VjcmV0"}]}] | unknown field
+                    [secrets] | [aesgcm: {keys: c2VjcmV0}] | keys: Invalid value: must be a list
                     [Secrets] | [identity: {}] | is not a lower-case resource
                     ["*"] | [identity: {}] | is not a lower-case resource
                     ["*.*", secrets] | [identity: {}] | secrets is masked by the earlier *.*

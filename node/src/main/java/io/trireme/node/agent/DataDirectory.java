@@ -1,6 +1,6 @@
 package io.trireme.node.agent;
 
-import io.trireme.serving.Durable;
+import io.trireme.api.io.Durable;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -78,10 +78,7 @@ final class DataDirectory implements AutoCloseable {
     }
 
     void write(String name, byte[] content) throws IOException {
-        Path temporary = path(name + ".new");
-        Files.deleteIfExists(temporary);
-        Files.createFile(temporary, PRIVATE_FILE);
-        Durable.replace(Files.write(temporary, content), path(name));
+        Durable.write(path(name), content, PRIVATE_FILE);
     }
 
     private static FileAttribute<?> mode(String permissions) {

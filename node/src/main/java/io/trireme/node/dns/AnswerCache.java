@@ -2,9 +2,10 @@ package io.trireme.node.dns;
 
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
+import io.trireme.api.cache.LruMaps;
 
 import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -16,14 +17,11 @@ final class AnswerCache {
 
     private record Cached(Answer answer, long storedNanos, long seconds, long bytes) {}
 
-    private final long bytesMax;
     private final LongSupplier nanoTime;
-    private final LinkedHashMap<UpstreamQuery, Cached> entries =
-            new LinkedHashMap<>(16, 0.75f, true);
-    private long bytes;
+    private final Map<UpstreamQuery, Cached> entries;
 
     AnswerCache(long bytesMax, LongSupplier nanoTime) {
-        this.bytesMax = bytesMax;
+        this.entries = LruMaps.weighing(bytesMax, (_, cached) -> Math.toIntExact(cached.bytes()));
         this.nanoTime = nanoTime;
     }
 
@@ -38,7 +36,7 @@ final class AnswerCache {
                         - TimeUnit.NANOSECONDS.toSeconds(
                                 nanoTime.getAsLong() - cached.storedNanos());
         if (left <= 0) {
-            bytes -= entries.remove(query).bytes();
+            entries.remove(query);
             return Optional.empty();
         }
         return Optional.of(cached.answer().map(record -> record.withTimeToLive(left)));
@@ -54,12 +52,7 @@ final class AnswerCache {
                 OBJECT_OVERHEAD_BYTES
                         + query.question().name().length()
                         + answer.all().mapToLong(AnswerCache::size).sum();
-        Cached replaced =
-                entries.put(query, new Cached(answer, nanoTime.getAsLong(), seconds, size));
-        bytes += size - (replaced == null ? 0 : replaced.bytes());
-        while (bytes > bytesMax) {
-            bytes -= entries.pollFirstEntry().getValue().bytes();
-        }
+        entries.put(query, new Cached(answer, nanoTime.getAsLong(), seconds, size));
     }
 
     int size() {

@@ -1,33 +1,27 @@
 package io.trireme.node.linux;
 
+import io.trireme.api.io.IpLiteral;
+import io.trireme.api.names.IpAddress;
+import io.trireme.api.names.IpRange;
+
+import java.math.BigInteger;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
- * An address range in CIDR notation. Text from the API is parsed into addresses and ranges before
- * it goes into a command, so it cannot carry syntax.
+ * An {@link IpRange} of the JDK's addresses. Text from the API is parsed into addresses and ranges
+ * before it goes into a command, so it cannot carry syntax.
  *
  * @param network has its host bits cleared
  */
 public record IpPrefix(InetAddress network, int length) implements Comparable<IpPrefix> {
-    /** Excludes what the JDK accepts and Kubernetes does not: short IPv4 forms and zones. */
-    private static final Pattern ADDRESS =
-            Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:.]*");
-
-    private static final Pattern CIDR = Pattern.compile("([^/]+)/(\\d{1,3})");
-
     public IpPrefix {
-        byte[] bytes = network.getAddress();
-        if (length < 0 || length > bytes.length * 8) {
+        IpAddress address = IpLiteral.fromInet(network);
+        if (length < 0 || length > address.width()) {
             throw new IllegalArgumentException("invalid prefix length " + length);
         }
-        for (int i = length / 8; i < bytes.length; i++) {
-            bytes[i] &= (byte) (0xff00 >> Math.max(0, length - i * 8));
-        }
-        network = address(bytes);
+        network = IpLiteral.toInet(new IpRange(address, length, false).masked().address());
     }
 
     /** The range of one address. */
@@ -37,26 +31,16 @@ public record IpPrefix(InetAddress network, int length) implements Comparable<Ip
 
     /** Empty if the text is null or no CIDR. Host bits are ignored. */
     public static Optional<IpPrefix> parse(String text) {
-        var parts = CIDR.matcher(text == null ? "" : text.strip());
-        if (!parts.matches()) {
-            return Optional.empty();
-        }
-        int length = Integer.parseInt(parts.group(2));
-        return parseAddress(parts.group(1))
-                .filter(address -> length <= address.getAddress().length * 8)
-                .map(address -> new IpPrefix(address, length));
+        return Optional.ofNullable(text)
+                .map(String::strip)
+                .flatMap(IpRange::find)
+                .filter(range -> !range.address().isMapped())
+                .map(range -> new IpPrefix(IpLiteral.toInet(range.address()), range.length()));
     }
 
     /** Empty if the text is null or no IP address. Never resolves a name. */
     public static Optional<InetAddress> parseAddress(String text) {
-        if (text == null || !ADDRESS.matcher(text).matches()) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(InetAddress.ofLiteral(text));
-        } catch (IllegalArgumentException _) {
-            return Optional.empty();
-        }
+        return Optional.ofNullable(text).flatMap(IpAddress::find).map(IpLiteral::toInet);
     }
 
     public IpFamily family() {
@@ -64,7 +48,7 @@ public record IpPrefix(InetAddress network, int length) implements Comparable<Ip
     }
 
     public boolean contains(InetAddress address) {
-        return IpFamily.of(address) == family() && new IpPrefix(address, length).equals(this);
+        return range().holds(IpLiteral.fromInet(address));
     }
 
     public boolean overlaps(IpPrefix other) {
@@ -73,9 +57,7 @@ public record IpPrefix(InetAddress network, int length) implements Comparable<Ip
 
     /** The address after the network address. */
     public InetAddress firstHost() {
-        byte[] bytes = network.getAddress();
-        bytes[bytes.length - 1] |= 1;
-        return address(bytes);
+        return IpLiteral.toInet(range().nth(BigInteger.ONE));
     }
 
     /** Orders by family, then by network address, then by length. */
@@ -93,11 +75,7 @@ public record IpPrefix(InetAddress network, int length) implements Comparable<Ip
         return network.getHostAddress() + "/" + length;
     }
 
-    private static InetAddress address(byte[] bytes) {
-        try {
-            return InetAddress.getByAddress(bytes);
-        } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("address of " + bytes.length + " bytes", e);
-        }
+    private IpRange range() {
+        return new IpRange(IpLiteral.fromInet(network), length, false);
     }
 }

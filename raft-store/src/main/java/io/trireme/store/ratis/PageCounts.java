@@ -1,5 +1,8 @@
 package io.trireme.store.ratis;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+
 import io.trireme.store.KeyRange;
 import io.trireme.store.RangeOptions;
 import io.trireme.store.RangeOptions.Detail;
@@ -7,7 +10,6 @@ import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
 
-import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -24,8 +26,8 @@ final class PageCounts {
     /** What follows a page; its keys never change. */
     private record Rest(KeyRange range, Revision revision) {}
 
-    /** The longest unused first; guarded by this. */
-    private final LinkedHashMap<Rest, Long> counts = new LinkedHashMap<>(PAGES_MAX, 0.75f, true);
+    private final Cache<Rest, Long> counts =
+            CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(PAGES_MAX).build();
 
     /**
      * Reads a range, and counts it only if nothing is known of it.
@@ -59,18 +61,15 @@ final class PageCounts {
                                 .with(options.detail()));
     }
 
-    private synchronized Optional<Long> find(Rest rest) {
-        return Optional.ofNullable(counts.get(rest));
+    private Optional<Long> find(Rest rest) {
+        return Optional.ofNullable(counts.getIfPresent(rest));
     }
 
-    private synchronized void remember(KeyRange range, RangeOutcome.Found page) {
+    private void remember(KeyRange range, RangeOutcome.Found page) {
         var rest = new KeyRange(page.entries().getLast().key().next(), range.end());
         if (rest.start().sizeBytes() + rest.end().sizeBytes() > RANGE_BYTES_MAX) {
             return;
         }
         counts.put(new Rest(rest, page.revision()), page.count() - page.entries().size());
-        if (counts.size() > PAGES_MAX) {
-            counts.pollFirstEntry();
-        }
     }
 }

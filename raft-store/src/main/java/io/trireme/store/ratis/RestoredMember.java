@@ -28,7 +28,6 @@ import org.apache.ratis.util.SizeInBytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.HexFormat;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -82,14 +81,12 @@ public final class RestoredMember {
         BackupSummary summary;
         try {
             summary = new RestoredMember(config.withDataFolder(building)).fill(file, first);
-            DataFolder.syncTree(building);
+            Files.deleteIfExists(target);
+            DataFolder.publish(building, target);
         } catch (IOException | RuntimeException | Error e) {
             DataFolder.deleteTree(building);
             throw e;
         }
-        Files.deleteIfExists(target);
-        Files.move(building, target, StandardCopyOption.ATOMIC_MOVE);
-        DataFolder.sync(target.getParent());
         return summary;
     }
 

@@ -3,11 +3,10 @@ package io.trireme.serving.client;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
+import io.trireme.api.io.SslContexts;
 
 import java.io.IOException;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -15,30 +14,20 @@ import java.util.List;
 import java.util.Optional;
 
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 
 /** The client side of TLS. The connections of one instance resume each other's sessions. */
 public final class ClientTls {
-    private static final char[] NO_PASSWORD = {};
 
     private final Optional<ServerVerifier> verifier;
     private final SSLContext context;
 
     private ClientTls(Optional<ServerVerifier> verifier, KeyManager... keys) {
         this.verifier = verifier;
-        try {
-            context = SSLContext.getInstance("TLS");
-            context.init(keys, new TrustManager[] {new ChainTrust()}, null);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has TLS", e);
-        }
+        this.context = SslContexts.of(SslContexts.checking((chain, _) -> verifyChain(chain)), keys);
     }
 
     public static ClientTls verifying(ServerVerifier verifier) {
@@ -56,16 +45,7 @@ public final class ClientTls {
      * @throws IllegalArgumentException the chain or the key cannot be used
      */
     public ClientTls presenting(List<X509Certificate> chain, PrivateKey key) {
-        try {
-            var store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
-            var factory = KeyManagerFactory.getInstance("PKIX");
-            factory.init(store, NO_PASSWORD);
-            return new ClientTls(verifier, factory.getKeyManagers());
-        } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalArgumentException("the client certificate cannot be used", e);
-        }
+        return new ClientTls(verifier, SslContexts.presenting(chain, key));
     }
 
     /**
@@ -113,49 +93,9 @@ public final class ClientTls {
         };
     }
 
-    /** The JDK would add its own checks to a trust manager that is not an extended one. */
-    private final class ChainTrust extends X509ExtendedTrustManager {
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type)
-                throws CertificateException {
-            if (verifier.isPresent()) {
-                verifier.get().verifyChain(List.of(chain));
-            }
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
-                throws CertificateException {
-            checkServerTrusted(chain, type);
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-                throws CertificateException {
-            checkServerTrusted(chain, type);
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type)
-                throws CertificateException {
-            throw new CertificateException("this context is for clients only");
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
-                throws CertificateException {
-            checkClientTrusted(chain, type);
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-                throws CertificateException {
-            checkClientTrusted(chain, type);
-        }
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
+    private void verifyChain(X509Certificate[] chain) throws CertificateException {
+        if (verifier.isPresent()) {
+            verifier.get().verifyChain(List.of(chain));
         }
     }
 }

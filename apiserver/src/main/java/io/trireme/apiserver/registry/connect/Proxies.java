@@ -1,6 +1,7 @@
 package io.trireme.apiserver.registry.connect;
 
 import io.trireme.api.GroupResource;
+import io.trireme.api.io.IpLiteral;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiReply;
@@ -11,7 +12,6 @@ import io.trireme.apiserver.registry.admission.LiveReader;
 import io.trireme.apiserver.registry.object.Failures;
 import io.trireme.apiserver.upstream.Destination;
 import io.trireme.apiserver.upstream.Forwarding;
-import io.trireme.apiserver.upstream.IpLiteral;
 import io.trireme.apiserver.upstream.Upstream;
 import io.trireme.apiserver.upstream.UpstreamException;
 import io.trireme.apiserver.upstream.UpstreamTls;

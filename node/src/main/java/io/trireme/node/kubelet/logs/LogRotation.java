@@ -1,7 +1,7 @@
 package io.trireme.node.kubelet.logs;
 
+import io.trireme.api.io.Durable;
 import io.trireme.node.cri.CriException;
-import io.trireme.serving.Durable;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.trireme.node.kubelet.server;
 
+import io.trireme.api.cache.ExpiringCache;
 import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;

@@ -1,5 +1,6 @@
 package io.trireme.node.kubelet.server;
 
+import io.trireme.api.cache.ExpiringCache;
 import io.trireme.apiserver.User;
 
 import org.slf4j.Logger;

@@ -1,9 +1,9 @@
 package io.trireme.node.kubelet.volume;
 
+import io.trireme.api.io.Durable;
 import io.trireme.api.volume.CsiVolumeId;
 import io.trireme.client.json.MalformedObjectException;
 import io.trireme.client.json.ObjectCodec;
-import io.trireme.serving.Durable;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,9 +88,8 @@ record CsiRecord(
     /** Replaces the file atomically and durably. */
     void write(Path podDirectory) throws IOException {
         Path file = file(podDirectory);
-        Path temporary =
-                Durable.createDirectories(file.getParent()).resolve(file.getFileName() + ".new");
-        Durable.replace(Files.write(temporary, ObjectCodec.write(this)), file);
+        Durable.createDirectories(file.getParent());
+        Durable.write(file, ObjectCodec.write(this));
     }
 
     Path file(Path podDirectory) {

@@ -7,6 +7,7 @@ import static io.trireme.api.volume.LocalVolumeProtocol.REMOVED;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.trireme.api.io.Durable;
 import io.trireme.api.volume.LocalVolumeProtocol;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
@@ -18,7 +19,6 @@ import io.trireme.node.NodeContext;
 import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
-import io.trireme.serving.Durable;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

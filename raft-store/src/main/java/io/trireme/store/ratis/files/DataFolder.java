@@ -5,9 +5,7 @@ import io.trireme.store.ratis.config.StoreConfig;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -275,22 +273,14 @@ public final class DataFolder {
     }
 
     void writeDurably(String name, String content) throws IOException {
-        Path fresh = unfinished(name);
-        byte[] text = content.getBytes(StandardCharsets.UTF_8);
-        try (var file =
-                FileChannel.open(
-                        fresh,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE)) {
-            ByteBuffer rest = ByteBuffer.wrap(text);
-            while (rest.hasRemaining()) {
-                file.write(rest);
-            }
-            file.force(true);
-        }
-        Files.move(fresh, root.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-        sync(root);
+        publish(Files.writeString(unfinished(name), content), root.resolve(name));
+    }
+
+    /** Syncs a finished file or directory, and gives it its final name atomically and durably. */
+    public static void publish(Path source, Path target) throws IOException {
+        syncTree(source);
+        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+        sync(target.toAbsolutePath().getParent());
     }
 
     /** Makes the names in a folder durable. */

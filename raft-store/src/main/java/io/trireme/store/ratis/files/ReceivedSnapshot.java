@@ -5,7 +5,6 @@ import org.apache.ratis.server.storage.RaftStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -40,11 +39,10 @@ public final class ReceivedSnapshot {
         // A leader may repeat the transfer before the member has loaded the first copy.
         if (Files.exists(target)) {
             DataFolder.deleteTree(checkpoint);
+            DataFolder.sync(checkpoints);
         } else {
-            DataFolder.syncTree(checkpoint);
-            Files.move(checkpoint, target, StandardCopyOption.ATOMIC_MOVE);
+            DataFolder.publish(checkpoint, target);
         }
-        DataFolder.sync(checkpoints);
     }
 
     private static Path onlyChild(Path directory) throws IOException {

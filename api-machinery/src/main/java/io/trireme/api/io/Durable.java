@@ -1,4 +1,6 @@
-package io.trireme.serving;
+package io.trireme.api.io;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -16,6 +18,19 @@ public final class Durable {
         try (var channel = FileChannel.open(path)) {
             channel.force(true);
         }
+    }
+
+    /** Atomically replaces a file's content. Only one thread at a time may write a file. */
+    public static void write(Path file, byte[] content, FileAttribute<?>... attributes)
+            throws IOException {
+        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(temporary);
+        replace(Files.write(Files.createFile(temporary, attributes), content), file);
+    }
+
+    public static void write(Path file, String text, FileAttribute<?>... attributes)
+            throws IOException {
+        write(file, text.getBytes(UTF_8), attributes);
     }
 
     /** Atomically replaces the target by a file in the same directory, which need not be synced. */

@@ -1,0 +1,2 @@
+/** Bounded caches, on top of Guava's. All are thread-safe. */
+package io.trireme.api.cache;

@@ -1,0 +1,5 @@
+/**
+ * Files and TLS contexts, for clients and servers alike. The rest of the module does no I/O and
+ * does not use this package.
+ */
+package io.trireme.api.io;
