@@ -1,6 +1,5 @@
 /**
- * The {@code trireme} command and the wiring of all components: {@link
- * io.trireme.deploy.ControlPlane} calls every constructor by hand. Only this module reads the
- * environment.
+ * The entry points: the {@code trireme} command, and a server inside the caller's process. No other
+ * package uses this one.
  */
 package io.trireme.deploy;

@@ -1,6 +1,8 @@
 package io.trireme.deploy;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -10,6 +12,45 @@ import com.tngtech.archunit.lang.ArchRule;
 /** The arrows of this module. */
 @AnalyzeClasses(packages = "io.trireme.deploy", importOptions = DoNotIncludeTests.class)
 final class ArchitectureTest {
+    @ArchTest
+    static final ArchRule packagesAreFreeOfCycles =
+            slices().matching("io.trireme.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule layersUseOnlyThoseBelow =
+            layeredArchitecture()
+                    .consideringOnlyDependenciesInLayers()
+                    .ensureAllClassesAreContainedInArchitecture()
+                    .layer("entry points")
+                    .definedBy("io.trireme.deploy", "io.trireme.deploy.embedded")
+                    .layer("commands")
+                    .definedBy(packages("command|manual|training|balancer"))
+                    .layer("installer")
+                    .definedBy(packages("install"))
+                    .layer("local clusters")
+                    .definedBy(packages("cluster|localnodes"))
+                    .layer("wiring")
+                    .definedBy(packages("server"))
+                    .layer("features")
+                    .definedBy(
+                            packages(
+                                    "address|backup|certificates|console|encryption|join|logging|loopback"),
+                            packages("memory|monitoring|roles|scheduling|status|store|virtualip"))
+                    .layer("configuration")
+                    .definedBy(packages("config|pki"))
+                    .whereLayer("entry points")
+                    .mayNotBeAccessedByAnyLayer()
+                    .whereLayer("commands")
+                    .mayOnlyBeAccessedByLayers("entry points")
+                    .whereLayer("installer")
+                    .mayOnlyBeAccessedByLayers("entry points", "commands")
+                    .whereLayer("wiring")
+                    .mayOnlyAccessLayers("features", "configuration")
+                    .whereLayer("features")
+                    .mayOnlyAccessLayers("configuration")
+                    .whereLayer("configuration")
+                    .mayNotAccessAnyLayer();
+
     @ArchTest
     static final ArchRule bouncyCastleStaysInPki =
             noClasses()
@@ -30,4 +71,8 @@ final class ArchitectureTest {
                     .dependOnClassesThat()
                     .resideInAnyPackage(
                             "io.trireme.store..", "io.trireme.apiserver..", "io.trireme.client..");
+
+    private static String packages(String alternatives) {
+        return "io.trireme.deploy.[" + alternatives + "]..";
+    }
 }

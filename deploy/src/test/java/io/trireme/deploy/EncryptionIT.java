@@ -21,6 +21,8 @@ import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.EncryptionKey;
+import io.trireme.deploy.server.Server;
+import io.trireme.deploy.store.StoreSettings;
 import io.trireme.store.Bytes;
 import io.trireme.store.Transaction;
 import io.trireme.store.ratis.RatisStore;

@@ -11,6 +11,7 @@ import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.deploy.store.StoreSettings;
 import io.trireme.store.Bytes;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;

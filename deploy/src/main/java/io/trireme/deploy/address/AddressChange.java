@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.text.TextFiles;
-import io.trireme.deploy.StoreSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigText;
 import io.trireme.deploy.config.HostPort;
@@ -12,6 +11,7 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.CertificateRenewal;
 import io.trireme.deploy.pki.DurableFile;
 import io.trireme.deploy.pki.Issued;
+import io.trireme.deploy.store.StoreSettings;
 import io.trireme.store.Members;
 import io.trireme.store.MembershipOutcome;
 import io.trireme.store.ratis.membership.MemberAddresses;

@@ -1,10 +1,10 @@
 package io.trireme.deploy.cluster;
 
-import io.trireme.deploy.StoreSettings;
 import io.trireme.deploy.backup.SealedSecrets;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.EncryptionKey;
+import io.trireme.deploy.store.StoreSettings;
 import io.trireme.store.Revision;
 import io.trireme.store.backup.BackupSummary;
 import io.trireme.store.ratis.RestoredMember;

@@ -1,8 +1,8 @@
 package io.trireme.deploy.command;
 
 import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.deploy.cluster.ApiAccess;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.pki.ApiAccess;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.cluster.ApiAccess;
 import io.trireme.deploy.cluster.ClusterLayout;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.CommandHint;
@@ -9,6 +8,7 @@ import io.trireme.deploy.console.ConsoleProxy;
 import io.trireme.deploy.console.ProxyAccess;
 import io.trireme.deploy.console.Upstreams;
 import io.trireme.deploy.install.MachineFiles;
+import io.trireme.deploy.pki.ApiAccess;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,9 +1,9 @@
 package io.trireme.deploy.command;
 
 import io.trireme.client.ApiResponse;
-import io.trireme.deploy.cluster.ApiAccess;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.ApiAccess;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.scheduling.ExplainRoute;
 import io.trireme.deploy.scheduling.ExplanationText;

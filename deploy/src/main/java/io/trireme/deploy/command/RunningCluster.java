@@ -2,6 +2,7 @@ package io.trireme.deploy.command;
 
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.cluster.LocalStatus;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.ClusterPki.ClientFiles;
@@ -76,7 +77,7 @@ final class RunningCluster {
                     server.get(), tls(admin.require("copy the operator's admin.* there")), timeout);
         }
         LocalCluster local = local();
-        return StatusReader.of(local, tls(local.admin()), timeout);
+        return LocalStatus.reader(local, tls(local.admin()), timeout);
     }
 
     private static SSLContext tls(ClientFiles admin) {

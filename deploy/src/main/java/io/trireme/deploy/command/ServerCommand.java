@@ -1,18 +1,18 @@
 package io.trireme.deploy.command;
 
 import io.trireme.apiserver.http.ServerStartException;
-import io.trireme.deploy.ControlPlane;
-import io.trireme.deploy.HeapWatch;
-import io.trireme.deploy.RoleStoppedException;
-import io.trireme.deploy.StoreSettings;
-import io.trireme.deploy.TokenSigning;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.memory.HeapWatch;
 import io.trireme.deploy.memory.IdleMemory;
 import io.trireme.deploy.pki.CertificateCheck;
 import io.trireme.deploy.pki.RequestSigner;
+import io.trireme.deploy.server.ComponentStoppedException;
+import io.trireme.deploy.server.Server;
+import io.trireme.deploy.server.TokenSigning;
+import io.trireme.deploy.store.StoreSettings;
 import io.trireme.deploy.virtualip.ApiVirtualIp;
 import io.trireme.store.etcd.EtcdStartException;
 import io.trireme.store.ratis.files.DataFolderException;
@@ -66,7 +66,7 @@ public final class ServerCommand implements Callable<Integer> {
     private static final String PORT_ADVICE =
             "; stop the process that listens there, or choose another port in the configuration";
 
-    private final AtomicReference<ControlPlane> running = new AtomicReference<>();
+    private final AtomicReference<Server> running = new AtomicReference<>();
 
     @Spec private CommandSpec spec;
 
@@ -119,10 +119,10 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     private void open(ServerConfig config) throws IOException {
-        var controlPlane = ControlPlane.open(config, InstantSource.system(), new SecureRandom());
-        running.set(controlPlane);
+        var server = Server.open(config, InstantSource.system(), new SecureRandom());
+        running.set(server);
         boolean repairs = StoreSettings.of(config).repairsItself();
-        var _ = controlPlane.fault().thenAccept(fault -> onFault(fault, config, repairs));
+        var _ = server.fault().thenAccept(fault -> onFault(fault, config, repairs));
     }
 
     private void onFault(Throwable fault, ServerConfig config, boolean repairs) {
@@ -150,9 +150,9 @@ public final class ServerCommand implements Callable<Integer> {
 
     /** Returns false if another thread has closed the server. */
     private boolean closeRunning() {
-        var controlPlane = Optional.ofNullable(running.getAndSet(null));
-        controlPlane.ifPresent(ControlPlane::close);
-        return controlPlane.isPresent();
+        var server = Optional.ofNullable(running.getAndSet(null));
+        server.ifPresent(Server::close);
+        return server.isPresent();
     }
 
     /** No fault of the configuration: after a power failure the names' server may start later. */
@@ -183,7 +183,7 @@ public final class ServerCommand implements Callable<Integer> {
     private static int exitCode(Throwable failure) {
         return switch (failure) {
             case MemberStartException _, EtcdStartException _, ServerStartException _ -> 1;
-            case RoleStoppedException _ -> 1;
+            case ComponentStoppedException _ -> 1;
             case ConfigException _ -> EXIT_CONFIG;
             case DiskFullException _ -> EXIT_DISK_FULL;
             default -> EXIT_FAULT;

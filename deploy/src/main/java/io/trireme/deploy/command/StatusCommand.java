@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.cluster.LocalStatus;
 import io.trireme.deploy.status.LocalNodeStatus;
 import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.status.StatusTable;
@@ -46,9 +47,7 @@ public final class StatusCommand implements Callable<Integer> {
             while (true) {
                 var status = reader.readWithAvailability();
                 List<LocalNodeStatus> nodes =
-                        cluster.server().isEmpty()
-                                ? LocalNodeStatus.of(cluster.local())
-                                : List.of();
+                        cluster.server().isEmpty() ? LocalStatus.nodes(cluster.local()) : List.of();
                 out.println(
                         output.isJson()
                                 ? status.toJson(clock.instant(), nodes)

@@ -2,8 +2,8 @@ package io.trireme.deploy.command;
 
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.deploy.cluster.ApiAccess;
 import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.pki.ApiAccess;
 import io.trireme.deploy.training.TrainingLoad;
 
 import picocli.CommandLine.Command;

@@ -5,6 +5,7 @@ import io.trireme.deploy.cluster.ClusterReadiness;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.cluster.LocalCluster.Shape;
 import io.trireme.deploy.cluster.LocalSettings;
+import io.trireme.deploy.cluster.LocalStatus;
 import io.trireme.deploy.cluster.NodeRuntime;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
@@ -163,7 +164,7 @@ public final class UpCommand implements Callable<Integer> {
         var clock = InstantSource.system();
         var cluster = start(clock, out);
         var tls = tls(cluster);
-        try (var reader = StatusReader.of(cluster, tls)) {
+        try (var reader = LocalStatus.reader(cluster, tls, StatusReader.TIMEOUT)) {
             var readiness = new ClusterReadiness(cluster, reader, tls);
             if (cluster.layout().hasRealNodes()) {
                 readiness.awaitControlPlane(
@@ -195,7 +196,7 @@ public final class UpCommand implements Callable<Integer> {
             }
         }
         var tls = tls(cluster);
-        try (var reader = StatusReader.of(cluster, tls)) {
+        try (var reader = LocalStatus.reader(cluster, tls, StatusReader.TIMEOUT)) {
             new ClusterReadiness(cluster, reader, tls)
                     .awaitAnswer(server, Duration.ofSeconds(waitSeconds));
         }

@@ -4,7 +4,7 @@ import io.trireme.client.ApiCall;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.deploy.cluster.ApiAccess;
+import io.trireme.deploy.pki.ApiAccess;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -9,10 +9,10 @@ import io.trireme.client.ResourceClient;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.ControlPlane;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.deploy.server.Server;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,11 +35,11 @@ public final class EmbeddedControlPlane implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final LocalCluster cluster;
-    private final ControlPlane server;
+    private final Server server;
     private final HttpTransport transport;
     private final HollowNodes nodes = new HollowNodes();
 
-    private EmbeddedControlPlane(LocalCluster cluster, ControlPlane server) {
+    private EmbeddedControlPlane(LocalCluster cluster, Server server) {
         this.cluster = cluster;
         this.server = server;
         var tls = TlsContexts.mutual(ca(), certificate(), key());
@@ -76,7 +76,7 @@ public final class EmbeddedControlPlane implements AutoCloseable {
                     cluster.configuration(
                             cluster.layout().servers().getFirst().name(),
                             all.toArray(String[]::new));
-            var server = ControlPlane.open(config, InstantSource.system(), new SecureRandom());
+            var server = Server.open(config, InstantSource.system(), new SecureRandom());
             var opened = new EmbeddedControlPlane(cluster, server);
             try {
                 opened.awaitReady();

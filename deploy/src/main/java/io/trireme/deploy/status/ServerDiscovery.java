@@ -1,23 +1,19 @@
 package io.trireme.deploy.status;
 
 import io.trireme.deploy.address.Membership;
-import io.trireme.deploy.cluster.ClusterLayout.Member;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Which servers a cluster has, and where their APIs are. */
-interface ServerDiscovery {
+public interface ServerDiscovery {
     List<Server> servers() throws IOException, InterruptedException;
 
     /**
@@ -27,24 +23,6 @@ interface ServerDiscovery {
      * @param down why it need not be asked; empty: it may answer
      */
     record Server(String name, HostPort api, Optional<Long> pid, String down) {}
-
-    /** Those of a local cluster, whose processes can be seen. */
-    static ServerDiscovery of(LocalCluster cluster) {
-        return () -> {
-            var servers = new ArrayList<Server>();
-            for (Member member : cluster.layout().servers()) {
-                Optional<Long> pid =
-                        cluster.processes().find(member.name()).map(ProcessHandle::pid);
-                String down =
-                        pid.isEmpty()
-                                ? "no process; start it with: "
-                                        + CommandHint.of("up", cluster.folder())
-                                : "";
-                servers.add(new Server(member.name(), member.api(), pid, down));
-            }
-            return servers;
-        };
-    }
 
     /**
      * Those that the server of a configuration knows, without a quorum too; while it does not

@@ -1,6 +1,5 @@
 package io.trireme.deploy.status;
 
-import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.status.ServerDiscovery.Server;
@@ -44,16 +43,10 @@ public final class StatusReader implements AutoCloseable {
     }
 
     /**
-     * Of a local cluster.
-     *
      * @param tls the administrator's
      */
-    public static StatusReader of(LocalCluster cluster, SSLContext tls) {
-        return of(cluster, tls, TIMEOUT);
-    }
-
-    public static StatusReader of(LocalCluster cluster, SSLContext tls, Duration timeout) {
-        return new StatusReader(ServerDiscovery.of(cluster), new StatusClient(tls, timeout));
+    public static StatusReader of(ServerDiscovery servers, SSLContext tls, Duration timeout) {
+        return new StatusReader(servers, new StatusClient(tls, timeout));
     }
 
     /**

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.deploy.cluster.ApiAccess;
+import io.trireme.deploy.pki.ApiAccess;
 import io.trireme.serving.http.TestPki;
 
 import org.junit.jupiter.api.AfterEach;

@@ -1,4 +1,4 @@
-package io.trireme.deploy;
+package io.trireme.deploy.server;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.trireme.deploy;
+package io.trireme.deploy.server;
 
 import io.trireme.apiserver.tokens.TokenClaims;
 import io.trireme.apiserver.tokens.TokenIssuer;

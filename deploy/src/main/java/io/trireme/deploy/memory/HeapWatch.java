@@ -1,4 +1,4 @@
-package io.trireme.deploy;
+package io.trireme.deploy.memory;
 
 import static java.lang.management.MemoryNotificationInfo.MEMORY_COLLECTION_THRESHOLD_EXCEEDED;
 

@@ -1,4 +1,4 @@
-package io.trireme.deploy;
+package io.trireme.deploy.server;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

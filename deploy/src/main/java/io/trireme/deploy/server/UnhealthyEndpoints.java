@@ -1,4 +1,4 @@
-package io.trireme.deploy;
+package io.trireme.deploy.server;
 
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.store.health.Health;

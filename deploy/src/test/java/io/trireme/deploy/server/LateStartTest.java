@@ -1,4 +1,4 @@
-package io.trireme.deploy;
+package io.trireme.deploy.server;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,4 +1,4 @@
-package io.trireme.deploy.cluster;
+package io.trireme.deploy.pki;
 
 import io.trireme.api.io.KubeconfigContext;
 import io.trireme.api.io.SslContexts;

@@ -1,4 +1,4 @@
-package io.trireme.deploy;
+package io.trireme.deploy.server;
 
 import io.trireme.apiserver.authorization.AuthorizationConfig;
 import io.trireme.deploy.config.ConfigException;

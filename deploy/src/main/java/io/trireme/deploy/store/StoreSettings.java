@@ -1,4 +1,4 @@
-package io.trireme.deploy;
+package io.trireme.deploy.store;
 
 import io.trireme.deploy.config.RepairSettings;
 import io.trireme.deploy.config.ServerConfig;

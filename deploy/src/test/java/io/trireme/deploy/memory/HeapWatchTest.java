@@ -1,4 +1,4 @@
-package io.trireme.deploy;
+package io.trireme.deploy.memory;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;

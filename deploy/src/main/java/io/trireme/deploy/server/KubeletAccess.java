@@ -1,4 +1,4 @@
-package io.trireme.deploy;
+package io.trireme.deploy.server;
 
 import io.trireme.api.pem.Pem;
 import io.trireme.apiserver.registry.connect.KubeletConfig;

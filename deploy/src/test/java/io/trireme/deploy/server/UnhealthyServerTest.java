@@ -1,4 +1,4 @@
-package io.trireme.deploy;
+package io.trireme.deploy.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -6,6 +6,7 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.metrics.PrometheusText;
+import io.trireme.deploy.FixedMembers;
 import io.trireme.deploy.status.OwnHealth;
 import io.trireme.deploy.status.StoreReadiness;
 import io.trireme.store.Members;

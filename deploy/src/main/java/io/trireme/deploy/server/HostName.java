@@ -1,4 +1,4 @@
-package io.trireme.deploy;
+package io.trireme.deploy.server;
 
 import java.io.IOException;
 import java.nio.file.Files;

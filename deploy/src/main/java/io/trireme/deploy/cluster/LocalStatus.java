@@ -1,0 +1,58 @@
+package io.trireme.deploy.cluster;
+
+import io.trireme.deploy.cluster.ClusterLayout.Member;
+import io.trireme.deploy.config.CommandHint;
+import io.trireme.deploy.status.LocalNodeStatus;
+import io.trireme.deploy.status.ServerDiscovery.Server;
+import io.trireme.deploy.status.StatusReader;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import javax.net.ssl.SSLContext;
+
+/** The status of a local cluster, whose processes can be seen. */
+public final class LocalStatus {
+    private LocalStatus() {}
+
+    public static StatusReader reader(LocalCluster cluster, SSLContext admin, Duration timeout) {
+        return StatusReader.of(() -> servers(cluster), admin, timeout);
+    }
+
+    private static List<Server> servers(LocalCluster cluster) throws IOException {
+        var servers = new ArrayList<Server>();
+        for (Member member : cluster.layout().servers()) {
+            Optional<Long> pid = findPid(cluster, member.name());
+            String down =
+                    pid.isEmpty()
+                            ? "no process; start it with: " + CommandHint.of("up", cluster.folder())
+                            : "";
+            servers.add(new Server(member.name(), member.api(), pid, down));
+        }
+        return servers;
+    }
+
+    /** Empty for a cluster with hollow nodes. */
+    public static List<LocalNodeStatus> nodes(LocalCluster cluster) throws IOException {
+        var nodes = new ArrayList<LocalNodeStatus>();
+        if (cluster.layout().hasRealNodes()) {
+            for (String node : cluster.layout().nodes()) {
+                nodes.add(
+                        new LocalNodeStatus(
+                                node,
+                                new AddressPlan(cluster.layout()).node(node),
+                                findPid(cluster, node),
+                                findPid(cluster, ClusterProcesses.containerdOf(node)),
+                                findPid(cluster, ClusterProcesses.agentOf(node))));
+            }
+        }
+        return nodes;
+    }
+
+    private static Optional<Long> findPid(LocalCluster cluster, String process) throws IOException {
+        return cluster.processes().find(process).map(ProcessHandle::pid);
+    }
+}

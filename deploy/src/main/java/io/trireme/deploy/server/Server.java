@@ -1,0 +1,382 @@
+package io.trireme.deploy.server;
+
+import io.trireme.api.TriremeRelease;
+import io.trireme.api.kinds.catalog.BuiltInKinds;
+import io.trireme.api.schema.SchemaCatalog;
+import io.trireme.api.text.TextFiles;
+import io.trireme.apiserver.Readiness;
+import io.trireme.apiserver.User;
+import io.trireme.apiserver.http.HttpServerConfig;
+import io.trireme.apiserver.metrics.MetricSource;
+import io.trireme.apiserver.metrics.SummingRegistry;
+import io.trireme.apiserver.registry.RegistryConfig;
+import io.trireme.apiserver.registry.ResourceApi;
+import io.trireme.apiserver.registry.admission.DefaultTolerations;
+import io.trireme.apiserver.registry.connect.KubeletClient;
+import io.trireme.apiserver.server.ApiServer;
+import io.trireme.apiserver.server.ApiServerConfig;
+import io.trireme.apiserver.server.ApiServerParts;
+import io.trireme.apiserver.tokens.TokenIssuer;
+import io.trireme.client.ApiClient;
+import io.trireme.controllers.ClusterKeys;
+import io.trireme.controllers.ControllerManagerConfig;
+import io.trireme.controllers.certificates.CertificateSigner;
+import io.trireme.deploy.address.Membership;
+import io.trireme.deploy.backup.ScheduledBackups;
+import io.trireme.deploy.certificates.CertificateRotation;
+import io.trireme.deploy.config.AdvertisedAddress;
+import io.trireme.deploy.config.DefaultRoute;
+import io.trireme.deploy.config.EtcdDoor;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.console.ConsolePage;
+import io.trireme.deploy.encryption.Encryption;
+import io.trireme.deploy.encryption.SecretsRoutes;
+import io.trireme.deploy.join.JoinRoutes;
+import io.trireme.deploy.join.PeerMarker;
+import io.trireme.deploy.loopback.LoopbackTransport;
+import io.trireme.deploy.monitoring.MonitoringRoutes;
+import io.trireme.deploy.monitoring.ResourceMetrics;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.pki.RequestSigner;
+import io.trireme.deploy.roles.Roles;
+import io.trireme.deploy.roles.Succession;
+import io.trireme.deploy.scheduling.BuiltInScheduler;
+import io.trireme.deploy.scheduling.ExplainRoute;
+import io.trireme.deploy.status.ClusterMonitor;
+import io.trireme.deploy.status.ClusterRoutes;
+import io.trireme.deploy.status.ElectedLeases;
+import io.trireme.deploy.status.EtcdCallMetrics;
+import io.trireme.deploy.status.EtcdMetrics;
+import io.trireme.deploy.status.OwnHealth;
+import io.trireme.deploy.status.OwnReport;
+import io.trireme.deploy.status.StatusRoutes;
+import io.trireme.deploy.status.StoreReadiness;
+import io.trireme.deploy.status.VersionMetrics;
+import io.trireme.deploy.store.StoreSettings;
+import io.trireme.deploy.virtualip.ApiVirtualIp;
+import io.trireme.deploy.virtualip.PoolRoute;
+import io.trireme.store.StoreStatus;
+import io.trireme.store.etcd.EtcdConfig;
+import io.trireme.store.etcd.EtcdLimits;
+import io.trireme.store.etcd.EtcdServer;
+import io.trireme.store.etcd.EtcdTls;
+import io.trireme.store.ratis.RatisStore;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * One server: store, API server, controller manager and scheduler. {@link #open} starts them in
+ * this order, and returns without waiting for a quorum. {@link #close} stops them in reverse order,
+ * so that the Leases are released while the store is still open.
+ */
+public final class Server implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Server.class);
+
+    private final OpenParts parts = new OpenParts();
+    private CompletableFuture<Throwable> fault = new CompletableFuture<>();
+
+    private Server() {}
+
+    /** Starts a server. If a component fails to start, those before it are closed. */
+    public static Server open(ServerConfig config, InstantSource clock, RandomGenerator random)
+            throws IOException {
+        var server = new Server();
+        try {
+            server.start(config, clock, random);
+            return server;
+        } catch (RuntimeException | IOException e) {
+            server.close();
+            throw e;
+        }
+    }
+
+    private void start(ServerConfig config, InstantSource clock, RandomGenerator random)
+            throws IOException {
+        // First, since it may find the configuration wrong.
+        var issuer = TokenSigning.of(config);
+        PeerMarker.requireData(config);
+        var certificates = CertificateRotation.open(config, clock);
+        var registryConfig = registryConfig(config, certificates).withTokens(issuer);
+        var controllerConfig = controllerConfig(config, issuer, clock);
+        var scheduler = BuiltInScheduler.of(config.scheduler());
+        var metrics = new SummingRegistry();
+        var definitions = BuiltInKinds.definitions();
+        var schemas = SchemaCatalog.builtIn();
+
+        var store = parts.add(RatisStore.open(StoreSettings.of(config), metrics));
+        fault = store.fault();
+        var encryption = parts.add(new Encryption(config, store));
+        var _ = encryption.fault().thenAccept(fault::complete);
+        encryption.start();
+        certificates.onChange(config.raftCertificate(), store::reloadTls);
+        var health = new OwnHealth(store::health, store.members());
+        var sources =
+                new ArrayList<MetricSource>(
+                        List.of(
+                                new EtcdMetrics(store),
+                                new VersionMetrics(store),
+                                health,
+                                certificates.metrics()));
+        scheduler.metrics().ifPresent(sources::add);
+        var backups = parts.add(ScheduledBackups.start(config, store, clock));
+        sources.add(backups);
+        config.etcd()
+                .map(door -> parts.add(EtcdServer.open(etcdConfig(config, door), store)))
+                .ifPresent(
+                        etcd -> {
+                            sources.add(new EtcdCallMetrics(etcd.metrics()));
+                            certificates.onChange(config.etcdCertificate(), etcd::reloadTls);
+                        });
+
+        var resources =
+                parts.add(
+                        ResourceApi.open(
+                                registryConfig,
+                                encryption.store(),
+                                definitions,
+                                schemas,
+                                clock,
+                                random,
+                                metrics));
+        var _ =
+                resources
+                        .fault()
+                        .thenAccept(cause -> roleStopped("the watch cache stopped", cause));
+        List<Readiness> ready =
+                List.of(new StoreReadiness(store, store::health), resources.readiness());
+        BooleanSupplier leadsLog = () -> store.status().role() == StoreStatus.Role.LEADER;
+        var kubelets =
+                new KubeletClient(
+                        registryConfig.others().kubelets(), registryConfig.others().upstream());
+        var metricsServer = parts.add(ResourceMetrics.create(config, resources, kubelets, clock));
+        sources.add(metricsServer.metrics());
+        var monitoring =
+                new MonitoringRoutes(
+                        config.apiAdvertise(), store.members(), resources.reader(), kubelets);
+        var report =
+                new OwnReport(config, TriremeRelease.VERSION, store, certificates, backups, health);
+        var monitor =
+                parts.add(
+                        new ClusterMonitor(
+                                new ClusterMonitor.Parts(
+                                        store,
+                                        report,
+                                        resources.reader(),
+                                        monitoring::findApi,
+                                        clock,
+                                        random)));
+        var status =
+                new ClusterRoutes(monitor)
+                        .before(
+                                new StatusRoutes(
+                                        config.name(),
+                                        store,
+                                        monitor,
+                                        ready,
+                                        encryption::plaintextReason));
+        var ownRoutes =
+                new ExplainRoute(
+                        scheduler,
+                        resources.reader(),
+                        resources.authorizer(),
+                        new SecretsRoutes(encryption).before(status));
+        var system = new CompletableFuture<ApiClient>();
+        var joins =
+                new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);
+        var pool = new PoolRoute(config);
+        // Before the API server, so that it closes after the clients have been sent away.
+        var virtualIp = parts.add(ApiVirtualIp.open(config, random, metrics));
+        var api =
+                parts.add(
+                        ApiServer.open(
+                                apiServerConfig(config),
+                                new ApiServerParts(
+                                        resources.catalog(),
+                                        resources,
+                                        metricsServer.aggregation(),
+                                        resources.reader(),
+                                        resources.authorizer(),
+                                        OpenApi.of(resources.catalog(), schemas),
+                                        resources.tokens(),
+                                        List.of(StoreReadiness.liveness(store)),
+                                        ready,
+                                        leadsLog,
+                                        new TreeMap<>(
+                                                Map.of(
+                                                        "trireme",
+                                                        joins.before(
+                                                                monitoring.before(
+                                                                        pool.before(ownRoutes))))),
+                                        metrics,
+                                        sources,
+                                        clock,
+                                        random),
+                                new ConsolePage()::find));
+        system.complete(client(api, "system:serviceaccount:kube-system:node-controller"));
+        log.atInfo()
+                .addKeyValue("server", config.name())
+                .addKeyValue("api", config.apiBind())
+                .addKeyValue("raft", config.raftBind())
+                .log("API server started");
+
+        api.followHealth(store::health);
+        certificates.onChange(config.apiCertificate(), api::reloadTls);
+        parts.add(certificates).start();
+        monitor.start(api::failingChecks);
+        virtualIp.holdWhile(api::ready, () -> store.health().shouldYield());
+
+        var leases = new ElectedLeases(resources.reader());
+        parts.add(
+                new Succession(
+                        config.name(),
+                        () -> leadsLog.getAsBoolean() && store.members().all().size() > 1,
+                        () -> leases.ofComponents(config.scheduler().enabled())));
+        var roles =
+                new Roles.Parts(
+                        config,
+                        controllerConfig,
+                        store.members(),
+                        store::ping,
+                        store::health,
+                        user -> client(api, user));
+        parts.add(
+                LateStart.when(
+                        StartupReadiness.logged(api::failingChecks),
+                        List.of(
+                                () -> {
+                                    Membership.recordOwnAddress(config, store.members());
+                                    return resources.advertise();
+                                },
+                                () ->
+                                        UnhealthyEndpoints.start(
+                                                store::health,
+                                                leadsLog,
+                                                resources::excludeEndpoints),
+                                () -> ResourceMetrics.start(metricsServer, api, store),
+                                // Last, so that it is the first to stop: others wait for its
+                                // leases.
+                                () ->
+                                        health.track(
+                                                Roles.open(
+                                                        roles, scheduler, clock, random, metrics))),
+                        cause ->
+                                roleStopped(
+                                        "controller manager and scheduler failed to start",
+                                        cause)));
+    }
+
+    /** A server whose components have failed must not appear healthy or keep their Leases. */
+    private void roleStopped(String what, Throwable cause) {
+        fault.complete(new ComponentStoppedException(what, cause));
+    }
+
+    /** The controller manager's configuration, except for its leader election. */
+    private static ControllerManagerConfig controllerConfig(
+            ServerConfig config, TokenIssuer issuer, InstantSource clock) throws IOException {
+        Optional<CertificateSigner> certificates =
+                RequestSigner.find(config.pkiDir(), clock.instant()).map(signer -> signer);
+        return config.controllers()
+                .applyTo(
+                        ControllerManagerConfig.of(
+                                config.name(),
+                                TextFiles.decode(Files.readAllBytes(config.clientCa()))))
+                .withNetwork(config.network())
+                .withKeys(
+                        new ClusterKeys(
+                                certificates, Optional.of(TokenSigning.forSecrets(issuer))));
+    }
+
+    private static ApiClient client(ApiServer api, String user) {
+        return new ApiClient(
+                new LoopbackTransport(api.handler(), User.of(user, User.AUTHENTICATED)));
+    }
+
+    private static EtcdConfig etcdConfig(ServerConfig config, EtcdDoor door) {
+        var urls = new TreeMap<String, String>();
+        door.members().forEach((name, address) -> urls.put(name, "https://" + address));
+        return new EtcdConfig(
+                config.clusterId(),
+                door.bind().socketAddress(),
+                urls,
+                new EtcdTls(config.etcdCa(), config.etcdCertificate(), config.etcdKey()),
+                EtcdLimits.DEFAULT
+                        .withRequests(door.limits().requestBytes(), door.limits().operations())
+                        .withProgressInterval(door.limits().progressInterval()));
+    }
+
+    private static RegistryConfig registryConfig(
+            ServerConfig config, CertificateRotation certificates) throws IOException {
+        HostPort advertise = config.apiAdvertise();
+        var family = config.serviceFamily();
+        var address = AdvertisedAddress.of(advertise, family, () -> DefaultRoute.address(family));
+        log.atInfo()
+                .addKeyValue("address", address.orElse("none"))
+                .addKeyValue("advertise", advertise)
+                .log("address of this server in the kubernetes Service");
+        var failover = config.controllers().failover();
+        return RegistryConfig.defaults()
+                .withServiceCidr(config.serviceCidr())
+                .withAdvertised(address, advertise.port())
+                .withIdentity(
+                        new RegistryConfig.Identity(
+                                config.name(), HostName.find(), advertise.toString()))
+                .withAllowPrivileged(config.allowPrivileged())
+                .withAuthorization(AuthorizationFile.read(config.authorizationConfig()))
+                .withFeatures(config.features())
+                .withTolerations(
+                        new DefaultTolerations(
+                                failover.notReadySeconds(), failover.unreachableSeconds()))
+                .withUpstream(
+                        KubeletAccess.upstream(config),
+                        KubeletAccess.kubelets(config, certificates))
+                .withFrontProxy(KubeletAccess.frontProxy(config, certificates));
+    }
+
+    private static ApiServerConfig apiServerConfig(ServerConfig config) {
+        var http =
+                new HttpServerConfig(
+                        config.apiBind().socketAddress(),
+                        new HttpServerConfig.TlsFiles(
+                                config.apiCertificate(),
+                                config.apiKey(),
+                                Optional.of(config.clientCa())),
+                        HttpServerConfig.Limits.DEFAULT.toBuilder()
+                                .connectionsMax(config.apiConnectionsMax())
+                                .build());
+        var plain = AuditAndAuthentication.addTo(ApiServerConfig.of(http), config);
+        var known =
+                config.isFrontProxy()
+                        ? plain.withFrontProxy(
+                                new ApiServerConfig.FrontProxy(
+                                        config.frontProxyCa(), ClusterPki.FRONT_PROXY_CLIENT))
+                        : plain;
+        return config.tokenFile().map(known::withTokenFile).orElse(known);
+    }
+
+    /**
+     * Completes only on a fault after which the process must exit. After a {@link
+     * ComponentStoppedException} the data is intact, and a restart helps.
+     */
+    public CompletableFuture<Throwable> fault() {
+        return fault;
+    }
+
+    @Override
+    public void close() {
+        parts.close();
+    }
+}
