@@ -22,9 +22,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** A cluster with {@code node-failover: fast} loses servers, and then a node. */
+/**
+ * A cluster with {@code node-failover: fast} loses servers, and then a node. {@code
+ * FastFailoverTest} and {@code benchmarks/run node-failover} check the times.
+ */
 @Tag("chaos")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("root")
 final class FastFailoverIT {
     /** Longer than the grace period and the toleration together. */
     private static final Duration OUTAGE = Duration.ofSeconds(12);
@@ -130,13 +134,8 @@ final class FastFailoverIT {
                         .findFirst()
                         .orElseThrow();
 
-        long began = System.nanoTime();
         cluster.kill(victim);
         await().until(() -> !before.containsAll(responders()));
-        var took = Duration.ofNanos(System.nanoTime() - began);
-
-        System.out.printf(
-                "a pod of the dead node served elsewhere after %.1f s%n", took.toMillis() / 1e3);
     }
 
     private static void pass(Duration time) {

@@ -150,10 +150,14 @@ public final class QueueLoop<K> implements ControlLoop {
 
     @Override
     public Running start(LeaderTerm term) {
-        var tracked = new TrackedReconciler<>(reconcilers.apply(term), term.progress());
+        var tracked = new TrackedReconciler<>(reconciler(term), term.progress());
         var loop = new ReconcileLoop<>(name, queue, workers, tracked);
         loop.start();
         return loop::close;
+    }
+
+    Reconciler<K> reconciler(LeaderTerm term) {
+        return reconcilers.apply(term);
     }
 
     @Override
@@ -163,7 +167,7 @@ public final class QueueLoop<K> implements ControlLoop {
 
     @Override
     public void rehearse(LeaderTerm term) throws InterruptedException {
-        Reconciler<K> reconciler = reconcilers.apply(term);
+        Reconciler<K> reconciler = reconciler(term);
         for (K key : queue.next(REHEARSED_MAX)) {
             if (Thread.interrupted()) {
                 throw new InterruptedException("a term begins");
