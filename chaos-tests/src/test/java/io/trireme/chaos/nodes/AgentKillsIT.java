@@ -4,6 +4,7 @@ import static io.trireme.chaos.nodes.TestNamespace.await;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.readiness.Readiness;
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -24,6 +27,7 @@ import java.util.stream.IntStream;
  */
 @Tag("chaos")
 @ExtendWith(SharedNodes.class)
+@Tag("root")
 final class AgentKillsIT {
     private static final String NODE = "node-2";
     private static final int ROUNDS = Integer.getInteger("nodes.kills", 30);
@@ -45,6 +49,20 @@ final class AgentKillsIT {
             find /var/lib/trireme /var/log '(' -path '*/pods/*' -o -path '*/pod-files/*' ')' -prune -print
             """;
 
+    /** A time without an agent, and the containers that the killed agent had created. */
+    private record Kill(Instant from, Instant until, List<String> containers) {
+        /** Only a start that was in flight at this kill may fail. */
+        void assertExplains(Pod failed) {
+            var status = failed.getStatus().getContainerStatuses().getFirst();
+            Instant ended = Instant.parse(status.getState().getTerminated().getFinishedAt());
+            assertTrue(
+                    containers.contains(status.getContainerID().replace("containerd://", ""))
+                            && !ended.isBefore(from)
+                            && !ended.isAfter(until),
+                    () -> this + " does not explain " + status);
+        }
+    }
+
     @Test
     void nothingStartsTwiceAndNothingLeaks(RealNodes nodes, TestNamespace namespace)
             throws Exception {
@@ -60,8 +78,13 @@ final class AgentKillsIT {
                     pod -> namespace.run(pod, NODE, "echo started >>/out/$HOSTNAME; sleep 3600"));
             await().pollDelay(Duration.ofMillis(random.nextInt(DELAY_MILLIS_MAX)))
                     .until(() -> true);
+            Instant killed = Instant.now().truncatedTo(ChronoUnit.SECONDS);
             nodes.cluster().kill(NODE + "-agent");
+            String containers =
+                    nodes.on(NODE)
+                            .output("ctr", "--namespace=k8s.io", "containers", "list", "--quiet");
             nodes.cluster().restart();
+            var kill = new Kill(killed, Instant.now(), containers.lines().toList());
 
             for (String pod : pods) {
                 Pod settled =
@@ -70,6 +93,7 @@ final class AgentKillsIT {
                 if (Readiness.isPodReady(settled)) {
                     await().until(() -> !namespace.lines(NODE, pod).isEmpty());
                 } else {
+                    kill.assertExplains(settled);
                     interrupted.add(pod);
                 }
             }
