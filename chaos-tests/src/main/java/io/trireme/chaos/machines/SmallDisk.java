@@ -28,7 +28,7 @@ public final class SmallDisk implements AutoCloseable {
      */
     public static SmallDisk mount(Path folder, int sizeMebibytes)
             throws IOException, InterruptedException {
-        Path image = folder.resolveSibling(folder.getFileName() + ".img");
+        Path image = image(folder);
         Files.createDirectories(folder);
         try (var file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(sizeMebibytes * 1024L * 1024);
@@ -37,6 +37,21 @@ public final class SmallDisk implements AutoCloseable {
         Shell.require(WHAT, "mount -o loop " + image + " " + folder);
         Files.delete(folder.resolve("lost+found"));
         return new SmallDisk(folder);
+    }
+
+    private static Path image(Path folder) {
+        return folder.resolveSibling(folder.getFileName() + ".img");
+    }
+
+    /** Aborts the journal, as ext4 does after an error of the device. Open files fail too. */
+    public void turnReadOnly() throws InterruptedException {
+        Shell.require(WHAT, "mount -o remount,errors=remount-ro,abort " + mount);
+    }
+
+    /** Replays the journal. No process may use the disk. */
+    public void remount() throws InterruptedException {
+        Shell.require(WHAT, "umount " + mount);
+        Shell.require(WHAT, "mount -o loop " + image(mount) + " " + mount);
     }
 
     /** Takes all the room that is left. */

@@ -12,13 +12,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Three servers without agents, installed with a virtual IP, lose its holder in two ways. */
+/** Three servers without agents, installed with a virtual IP, lose its holder in three ways. */
 @Tag("chaos")
+@Tag("root")
 final class VirtualIpFailoverIT {
     private static final String ADDRESS = "172.30.0.50";
 
     @Test
-    void addressLeavesAKilledServerAndAnUnpluggedMachine() throws Exception {
+    void addressLeavesAKilledOrSilentServerAndAnUnpluggedMachine() throws Exception {
         try (var machines = EmptyMachines.boot();
                 var client =
                         OutsideClient.start(
@@ -50,6 +51,17 @@ final class VirtualIpFailoverIT {
             awaitWrite(machines, first, "after-kill");
 
             succeed(machines, first, first.equals("node-1") ? init : join);
+            double _ = client.awaitServed();
+            String silent = client.holder();
+            succeed(machines, silent, "kill -STOP $(cut -d' ' -f1 /run/trireme-server.pid)");
+            long stopped = System.nanoTime();
+            client.awaitMoveFrom(silent);
+            // The kernel of a stopped process accepts connections, so the client sees no gap.
+            System.out.printf(
+                    "server silent: moved after %.2f s%n", (System.nanoTime() - stopped) / 1e9);
+            awaitWrite(machines, client.holder(), "after-silence");
+            succeed(machines, silent, "kill -CONT $(cut -d' ' -f1 /run/trireme-server.pid)");
+            await().untilAsserted(() -> succeed(machines, silent, "trireme status"));
             double _ = client.awaitServed();
             String second = client.holder();
             succeed(machines, second, "ip link set eth0 down");
