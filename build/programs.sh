@@ -15,8 +15,7 @@ install_package() {
   as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
 }
 
-# The JDK comes first, so that Maven's package does not bring an older one along.
-need_build_programs() {
+need_jdk() {
   local package
   if ! find_jdk >/dev/null; then
     echo "trireme: no JDK 25 found; trying to install one" >&2
@@ -25,7 +24,32 @@ need_build_programs() {
     done
   fi
   require_jdk
-  need mvn "it builds Trireme" maven
+  # Maven needs a Java to run on, and does not search all the places that find_jdk does.
+  JAVA_HOME=$(find_jdk)
+  export JAVA_HOME
+}
+
+# The JDK comes first, so that Maven's package does not bring an older one along.
+need_build_programs() {
+  need_jdk
+  if command -v mvn >/dev/null; then return 0; fi
+  echo "trireme: Maven is missing; trying to install it" >&2
+  if install_package maven; then echo "trireme: installed maven" >&2; else download_maven; fi
+}
+
+# Puts a Maven on the PATH without root. MVNW_REPOURL names a mirror, as for Maven's wrapper.
+download_maven() {
+  local version=3.9.11 sha256=0d7125e8c91097b36edb990ea5934e6c68b4440eef4ea96510a0f6815e7eeadb
+  local name=apache-maven-$version tools=${root:?}/target/tools
+  local url=${MVNW_REPOURL:-https://repo.maven.apache.org/maven2}/org/apache/maven/apache-maven/$version/$name-bin.zip
+  if [ ! -x "$tools/$name/bin/mvn" ]; then
+    echo "trireme: downloading Maven $version to $tools" >&2
+    mkdir -p "$tools"
+    "$JAVA_HOME/bin/java" "$root/build/Download.java" "$url" "$sha256" "$tools/$name.zip" ||
+      fail "Maven is missing and could not be downloaded; install Maven 3.8 or later"
+    (cd "$tools" && "$JAVA_HOME/bin/jar" xf "$name.zip" && rm "$name.zip" && chmod +x "$name/bin/mvn")
+  fi
+  PATH=$tools/$name/bin:$PATH
 }
 
 # need PROGRAM "what for" PACKAGE...: the first package that is available is installed
@@ -95,5 +119,9 @@ need_node_programs() {
   need ip "it connects the nodes" iproute2
   [ -x /usr/lib/cni/bridge ] || [ -x /usr/libexec/cni/bridge ] || [ -x /opt/cni/bin/bridge ] ||
     need_package containernetworking-plugins
+  need_static_busybox
+}
+
+need_static_busybox() {
   if ! command -v busybox >/dev/null || ldd "$(command -v busybox)" >/dev/null 2>&1; then need_package busybox-static; fi
 }

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # The JVM options and class path of every command. Sourced by ./trireme and by a package's bin/trireme.
+# It must work with the bash 3.2 of macOS, which lacks mapfile and takes an empty array for unset.
 
 # The memory that this process may use, in MiB: the machine's, or the lowest limit of its cgroup and
 # those above it (v2 or v1). Prints nothing where it cannot be read. TRIREME_SYSTEM_ROOT is for tests.
@@ -105,7 +106,7 @@ tuning() {
   # Whatever is wanted besides; the last of two that contradict each other counts.
   local more
   read -ra more <<<"${TRIREME_JAVA_OPTIONS:-}"
-  printf '%s\n' "${common[@]}" "${more[@]}"
+  printf '%s\n' "${common[@]}" ${more[@]+"${more[@]}"}
 }
 
 # jvm_options COMMAND AOT_DIRECTORY
@@ -150,14 +151,14 @@ class_path() {
 
 # launch HOME LIB AOT_DIRECTORY JAVA [JVM_OPTION...] -- [ARGUMENT...]
 launch() {
-  local home=$1 lib=$2 aot=$3 java=() options
+  local home=$1 lib=$2 aot=$3 java=() options=() option
   shift 3
   while [ "$1" != -- ]; do java+=("$1"); shift; done
   shift
   local command=${1:-help}
   # glibc would keep up to eight arenas per core, each with free memory of its own.
   [ "$command" != agent ] || export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
-  mapfile -t options < <(jvm_options "$command" "$aot")
+  while IFS= read -r option; do options+=("$option"); done < <(jvm_options "$command" "$aot")
   exec "${java[@]}" "-Dtrireme.home=$home" "-Dtrireme.launcher=$home/trireme" "${options[@]}" \
     -cp "$(class_path "$command" "$lib")" io.trireme.deploy.Trireme "$@"
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import java.util.List;
 
 /** The .deb's maintainer scripts and the launcher, below a DPKG_ROOT with a space in its name. */
 @Timeout(60)
+@Tag("linux")
 final class PackageScriptsTest {
     private Path root;
     private Path home;

@@ -30,6 +30,7 @@ final class TriremeScriptTest {
                         "build/jdk.sh",
                         "build/programs.sh",
                         "build/train",
+                        "build/tests.sh",
                         "deploy/packaging/launch.sh")) {
             Files.createDirectories(clone.resolve(script).getParent());
             Files.copy(Path.of("..", script), clone.resolve(script));
@@ -119,6 +120,33 @@ final class TriremeScriptTest {
         assertTrue(Files.readString(installed).endsWith(" openjdk-25-jdk-headless\n"), output);
         assertTrue(output.contains("trireme: running: sudo apt-get update"), output);
         assertTrue(output.contains("trireme: building"), output);
+    }
+
+    @Test
+    void quickTestsNameWhatTheyLeftOutAndKeepMavensExitCode() throws Exception {
+        Files.createDirectory(clone.resolve("bin"));
+        program(
+                "mvn",
+                """
+                echo "$@"
+                mkdir -p a/target/reports && cd a/target/reports
+                echo '<skipped message="no recordings"/>' >TEST-a.ReplayTest.xml
+                touch -t 209901010000 TEST-a.ReplayTest.xml
+                exit 3""");
+        Path tests = Files.createDirectories(clone.resolve("a/src/test"));
+        Files.writeString(tests.resolve("MountTest.java"), "@Tag(\"root\")");
+        Files.writeString(tests.resolve("PlainTest.java"), "");
+
+        var ended = run("test", "--quick", "-Dgroups=a,b");
+
+        assertEquals(3, ended.code(), ended::output);
+        for (String text :
+                List.of(
+                        "-Dgroups=(a|b)&!root&!linux\n",
+                        "need root:\n  MountTest\n",
+                        "testing.md):\n  ReplayTest\n")) {
+            assertTrue(ended.output().contains(text), ended::output);
+        }
     }
 
     private void program(String name, String script) throws IOException {

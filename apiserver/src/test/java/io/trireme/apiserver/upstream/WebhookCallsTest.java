@@ -15,6 +15,7 @@ import io.trireme.serving.client.OpenSslPeer;
 import io.trireme.serving.http.TestPki;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ final class WebhookCallsTest {
     }
 
     @Test
+    @Tag("linux")
     void webhookWithAnEmptySubjectIsCalled(@TempDir Path directory) throws Exception {
         try (var openssl = new OpenSslPeer(directory)) {
             byte[] pem = Files.readAllBytes(openssl.issue("hook", OpenSslPeer.KUBEBUILDER));

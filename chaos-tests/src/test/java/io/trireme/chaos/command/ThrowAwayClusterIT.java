@@ -74,6 +74,7 @@ final class ThrowAwayClusterIT {
 
     @Test
     @Tag("chaos")
+    @Tag("root")
     void greyFailuresAndAPowerCutPass() throws Exception {
         run("", "link-half-open", "disk-stall", "disk-slow", "power-cut", "--runtime=containerd")
                 .assertEnds(0, "4 passed, 0 failed, 0 not run", "no disk sync has finished");

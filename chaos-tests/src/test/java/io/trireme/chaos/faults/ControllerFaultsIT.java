@@ -20,6 +20,7 @@ import java.time.Duration;
  * does fewer.
  */
 @Tag("chaos")
+@Tag("root")
 final class ControllerFaultsIT {
     private static final int FAULTS = Integer.getInteger("faults.count", 20);
     private static final int NODES = 3;

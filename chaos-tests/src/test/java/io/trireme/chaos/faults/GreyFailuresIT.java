@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import com.sun.security.auth.module.UnixSystem;
+
 import io.trireme.chaos.machines.StoreCluster;
 
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +23,12 @@ final class GreyFailuresIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Duration STALLED = Duration.ofHours(1);
 
-    @RegisterExtension static final FaultCluster servers = FaultCluster.withAll();
+    private static final boolean ROOT = new UnixSystem().getUid() == 0;
+
+    /** Only network faults need namespaces, so that any user can run those of the disk. */
+    @RegisterExtension
+    static final FaultCluster servers =
+            ROOT ? FaultCluster.withAll() : FaultCluster.withFsyncDelays();
 
     private StoreCluster cluster;
     private String leader;
@@ -37,7 +44,9 @@ final class GreyFailuresIT {
     void repair() throws IOException, InterruptedException {
         for (String server : cluster.servers()) {
             servers.fsync(server).set(Duration.ZERO);
-            cluster.filterPeers(server);
+            if (ROOT) {
+                cluster.filterPeers(server);
+            }
         }
     }
 
@@ -51,6 +60,7 @@ final class GreyFailuresIT {
     }
 
     @Test
+    @Tag("root")
     void leadersPeerPortIsFiltered() throws Exception {
         assertYields(
                 "filtered-leader",
@@ -82,6 +92,7 @@ final class GreyFailuresIT {
 
     @Test
     @Tag("chaos")
+    @Tag("root")
     void leaderRefusesNewConnections() throws Exception {
         assertYields(
                 "refusing-leader",
@@ -94,6 +105,7 @@ final class GreyFailuresIT {
 
     @Test
     @Tag("chaos")
+    @Tag("root")
     void leaderLosesLargePackets() throws Exception {
         assertYields(
                 "large-packets",
@@ -104,6 +116,7 @@ final class GreyFailuresIT {
 
     @Test
     @Tag("chaos")
+    @Tag("root")
     void leaderLosesThreePacketsOfTen() throws Exception {
         assertYields(
                 "lossy-leader",
@@ -114,6 +127,7 @@ final class GreyFailuresIT {
 
     @Test
     @Tag("chaos")
+    @Tag("root")
     void leaderGetsTwoPercentOfACore() throws Exception {
         try (var scenario = FaultScenario.start("starved-leader", cluster)) {
             try (var _ = cluster.limitCpu(leader, 2)) {

@@ -13,6 +13,7 @@ import java.time.Duration;
 
 /** Packets between members are lost; clients reach all members throughout. */
 @Tag("chaos")
+@Tag("root")
 final class PartitionIT {
     private static final Duration LONGER_THAN_AN_ELECTION = Duration.ofSeconds(5);
 

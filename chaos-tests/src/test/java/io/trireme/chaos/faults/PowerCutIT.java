@@ -1,9 +1,11 @@
 package io.trireme.chaos.faults;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A client history through a power cut of all servers. */
+@Tag("root")
 final class PowerCutIT {
     @RegisterExtension static final FaultCluster servers = FaultCluster.withPowerCutDisks();
 

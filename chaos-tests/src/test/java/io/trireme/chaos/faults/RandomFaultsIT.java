@@ -19,6 +19,7 @@ import java.util.Optional;
  * seed, {@code -Dfaults.report=FILE} writes down what happened.
  */
 @Tag("chaos")
+@Tag("root")
 final class RandomFaultsIT {
     private static final Duration TIME = Duration.ofMinutes(1);
     private static final Duration ROUND = Duration.ofSeconds(60);

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 /** All servers are away for ten minutes, or for {@code -Dnodes.outage.seconds}. */
 @Tag("chaos")
 @ExtendWith(SharedNodes.class)
+@Tag("root")
 final class ControlPlaneOutageIT {
     private static final Duration OUTAGE =
             Duration.ofSeconds(Long.getLong("nodes.outage.seconds", 600));

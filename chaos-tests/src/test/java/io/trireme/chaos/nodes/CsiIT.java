@@ -18,6 +18,7 @@ import java.util.Map;
 /** A CSI volume from its attachment to its detachment. The test acts as attacher and resizer. */
 @Tag("chaos")
 @ExtendWith(SharedNodes.class)
+@Tag("root")
 final class CsiIT {
     private static final String NODE = "node-2";
     private static final String OBJECTS =

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.cluster.TriremeScript;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  * {@code deploy/examples/web.yaml} and kubectl's commands for running pods, as a user tries them.
  */
 @ExtendWith(SharedNodes.class)
+@Tag("root")
 final class ExampleApplicationIT {
     private final TestNamespace namespace;
 

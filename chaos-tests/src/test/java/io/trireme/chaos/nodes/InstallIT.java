@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -22,6 +23,7 @@ import java.util.concurrent.Executors;
 
 /** The commands of docs/install.md on three empty machines. Each test builds on the one before. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("root")
 final class InstallIT {
     private static final String FIRST = "node-1";
     private static final String THIRD = "node-3";

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointConditions;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 
 /** The kubelet's behaviour with real containers. */
 @ExtendWith(SharedNodes.class)
+@Tag("root")
 class KubeletIT {
     private static final String NODE = "node-2";
 

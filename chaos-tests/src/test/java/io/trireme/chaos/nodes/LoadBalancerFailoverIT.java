@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** A client outside the cluster keeps reaching a Deployment at its LoadBalancer address. */
 @Tag("chaos")
 @ExtendWith(SharedNodes.class)
+@Tag("root")
 final class LoadBalancerFailoverIT {
     @Test
     void addressStaysAtARestartedAgentAndLeavesAKilledAgentOrNode(

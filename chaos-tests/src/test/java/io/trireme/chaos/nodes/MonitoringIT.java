@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
 
 /** Resource metrics, and the shipped monitoring files, with real containers. */
 @ExtendWith(SharedNodes.class)
+@Tag("root")
 class MonitoringIT {
     /** Until /tmp/rest exists it uses all of its CPU limit. Its probe queries the DNS. */
     private static final String BUSY =

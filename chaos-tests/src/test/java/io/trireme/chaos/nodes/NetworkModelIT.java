@@ -5,6 +5,7 @@ import static io.trireme.chaos.nodes.TestNamespace.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 
 /** Kubernetes' network model across three nodes, judged by the address that the peer sees. */
 @ExtendWith(SharedNodes.class)
+@Tag("root")
 final class NetworkModelIT {
     /** Reserved for documentation (RFC 5737), and present only in the cluster's own network. */
     private static final String OUTSIDE = "198.51.100.1";

@@ -13,6 +13,7 @@ import java.util.List;
 /** NetworkPolicies from the API to real pods' packets. */
 @Tag("chaos")
 @ExtendWith(SharedNodes.class)
+@Tag("root")
 final class NetworkPolicyIT {
     private final RealNodes nodes;
     private final TestNamespace namespace;

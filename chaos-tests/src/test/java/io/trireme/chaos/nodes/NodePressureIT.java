@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 
 /** A node of its own, whose agent runs with other options than those of {@code trireme up}. */
 @Tag("chaos")
+@Tag("root")
 final class NodePressureIT {
     private static final String NODE = "node-1";
     private static final String IMPORT_SPARE_IMAGE =

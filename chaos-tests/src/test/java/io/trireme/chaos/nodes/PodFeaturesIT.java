@@ -20,6 +20,7 @@ import java.util.List;
 
 /** Debug containers, RuntimeClasses, static pods and restart rules with real containers. */
 @ExtendWith(SharedNodes.class)
+@Tag("root")
 final class PodFeaturesIT {
     private static final String NODE = "node-3";
     private static final String IMAGE = "localhost/trireme/busybox:1";

@@ -28,6 +28,7 @@ import java.util.List;
 
 /** A client of the example application loses no request, whatever happens around it. */
 @ExtendWith(SharedNodes.class)
+@Tag("root")
 final class ServiceContinuityIT {
     private static final String NODE = "node-1";
 

@@ -21,6 +21,7 @@ import java.util.List;
 
 /** The default StorageClass with real containers. */
 @ExtendWith(SharedNodes.class)
+@Tag("root")
 final class StorageIT {
     private static final String POD = "db-0";
 

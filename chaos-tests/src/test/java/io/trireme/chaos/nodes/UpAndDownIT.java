@@ -15,6 +15,7 @@ import io.trireme.chaos.cluster.TriremeScript;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  * The life of a cluster with real nodes, seen from its host. The host is a network namespace of the
  * test's own, so nothing else changes its network, and the uplink leads nowhere else.
  */
+@Tag("root")
 final class UpAndDownIT {
     /** Reserved for documentation: RFC 5737. */
     private static final String OUTSIDE = "198.51.100.1";

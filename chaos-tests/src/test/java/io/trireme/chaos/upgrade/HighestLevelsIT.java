@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** {@code trireme chaos run} with the scenarios of levels 5 and 6. The reports stay in target. */
+@Tag("root")
 final class HighestLevelsIT {
     private static final Duration LIMIT = Duration.ofMinutes(45);
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.disk.DiskOperation.Kind;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The disk through the real kernel. Each test starts with the durable file {@code a=old}. */
+@Tag("root")
 final class PowerCutDiskTest {
     private static final int SEEDS = 60;
 

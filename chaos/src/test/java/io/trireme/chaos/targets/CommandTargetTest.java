@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.chaos.history.Endpoints;
 import io.trireme.chaos.targets.TargetFile.Machine;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import java.util.TreeMap;
 
 import javax.net.ssl.SSLContext;
 
+@Tag("linux")
 final class CommandTargetTest {
     @TempDir private Path directory;
 

@@ -10,6 +10,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The files that the commands delete and keep, on a server without a node in a temporary root. */
+@Tag("linux")
 final class MachineCleanupTest {
     private final Set<Service> running = EnumSet.noneOf(Service.class);
     private final List<String> reported = new ArrayList<>();

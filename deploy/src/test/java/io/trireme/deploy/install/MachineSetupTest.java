@@ -12,6 +12,7 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.JoinApi;
 import io.trireme.node.agent.CaHash;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The settings, records and checks of a machine, without starting anything. */
+@Tag("linux")
 final class MachineSetupTest {
     @TempDir Path root;
 

@@ -11,6 +11,7 @@ import io.trireme.client.tls.TlsContexts;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import java.util.stream.IntStream;
 
 /** The real kubectl, through a real API server and the kubelet's server, to a real containerd. */
 @Timeout(180)
+@Tag("root")
 final class KubectlStreamsIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final KubeletFixture NODE = new KubeletFixture();

@@ -11,6 +11,7 @@ import io.trireme.node.cri.CriException;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
 
 /** The removal of containers whose task containerd created but never started. */
 @Timeout(180)
+@Tag("root")
 final class LeakedTaskIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 

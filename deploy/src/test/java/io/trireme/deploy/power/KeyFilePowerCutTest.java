@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.chaos.disk.PowerCutDisk;
 import io.trireme.deploy.pki.EncryptionKey;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
+@Tag("root")
 final class KeyFilePowerCutTest {
     /** More than a rotation performs, so that some cuts come after it. */
     private static final int OPERATIONS = 12;

@@ -1,5 +1,6 @@
 package io.trireme.deploy.power;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import java.util.stream.LongStream;
  * cluster through one cut per {@link Moment}. Every third cluster has a single member.
  */
 @EnabledIfSystemProperty(named = "power.cuts", matches = "\\d+", disabledReason = "nightly")
+@Tag("root")
 final class SeededPowerCutsIT {
     private static final List<Moment> MOMENTS = List.of(Moment.values());
     private static final Set<Moment> NEED_PEERS =

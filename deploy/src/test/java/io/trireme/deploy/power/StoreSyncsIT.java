@@ -9,6 +9,7 @@ import io.trireme.store.Revision;
 import io.trireme.store.ratis.RestoredMember;
 import io.trireme.store.ratis.files.DataFolderException;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Power cuts that keep nothing unsynced, so that each missing sync shows every time. */
+@Tag("root")
 final class StoreSyncsIT {
     @TempDir static Path root;
 

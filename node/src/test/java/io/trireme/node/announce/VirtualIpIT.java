@@ -12,6 +12,7 @@ import io.trireme.node.network.TestHost;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Two servers and a client on a real bridge. Each server is a candidate for two addresses. */
+@Tag("root")
 final class VirtualIpIT {
     private static final List<String> ADDRESSES = List.of("192.168.7.100", "fd00:7::100");
     private static final ElectionKey KEY = ElectionKey.derive(new byte[] {1}, "test");

@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trireme.node.linux.NetworkNamespace;
 import io.trireme.node.linux.Nftables;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.List;
  * Two nodes and a pod in network namespaces. The third node is ready but runs no DNS server, so it
  * must never be chosen.
  */
+@Tag("root")
 final class DnsFailoverIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String QUERY = "dig -r +short +tries=1 +time=10 web.ns.svc.cluster.local ";

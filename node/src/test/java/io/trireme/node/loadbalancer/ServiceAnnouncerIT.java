@@ -30,6 +30,7 @@ import io.trireme.node.proxy.TestProxy;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -49,6 +50,7 @@ import java.util.concurrent.TimeUnit;
  * Two nodes with the real service proxy, and a client, on a real bridge. Each node is itself an
  * endpoint of a Service with the policy Local, so a reply names the node that holds the address.
  */
+@Tag("root")
 final class ServiceAnnouncerIT {
     private static final List<String> ADDRESSES = List.of(IPV4, IPV6);
     private static final String STRANGERS = "192.168.7.101";

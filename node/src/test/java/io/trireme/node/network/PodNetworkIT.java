@@ -15,6 +15,7 @@ import io.trireme.node.network.TestHost.Reply;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Real packets between real namespaces. The tests share one {@link TestCluster}. */
+@Tag("root")
 final class PodNetworkIT {
     private static final List<TestHost> pods = new ArrayList<>();
     private static TestCluster cluster;

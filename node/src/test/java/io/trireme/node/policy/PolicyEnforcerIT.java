@@ -26,6 +26,7 @@ import io.trireme.node.proxy.TestProxy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ import java.util.function.Predicate;
  * Real traffic through the kernel's rules. The pods {@code a} and {@code b} share node 1's bridge,
  * {@code c} is behind a route, and {@code d} behind VXLAN. Policies are enforced on nodes 1 and 3.
  */
+@Tag("root")
 final class PolicyEnforcerIT {
     private static final String DNS = "10.96.0.10";
     private static final Duration NEVER = Duration.ofHours(1);

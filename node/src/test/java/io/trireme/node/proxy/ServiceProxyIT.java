@@ -30,6 +30,7 @@ import io.trireme.node.network.TestHost.Reply;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * are joined by VXLAN. The pods {@code client} and {@code near} are on node 1, {@code far} on node
  * 3.
  */
+@Tag("root")
 final class ServiceProxyIT {
     private static final String FAILURES =
             "kubeproxy_sync_proxy_rules_nftables_sync_failures_total";

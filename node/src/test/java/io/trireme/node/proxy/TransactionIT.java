@@ -6,12 +6,14 @@ import io.trireme.node.linux.NetworkNamespace;
 import io.trireme.node.linux.Nftables;
 import io.trireme.node.linux.Transaction;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
 
+@Tag("root")
 final class TransactionIT {
     private static final LocalNode NODE = new LocalNode("here", "", List.of());
 

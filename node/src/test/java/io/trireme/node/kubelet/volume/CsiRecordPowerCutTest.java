@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trireme.chaos.disk.PowerCutDisk;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
+@Tag("root")
 final class CsiRecordPowerCutTest {
     @Test
     void recordInANewPodDirectorySurvives(@TempDir Path root) throws IOException {

@@ -18,6 +18,7 @@ import io.trireme.node.kubelet.reference.FakeNode;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The behaviour that needs no mount; {@link MountScenarios} has the rest. */
+@Tag("linux")
 final class VolumeManagerTest {
     private static final String CONFIG = "`volumes`:[{`name`:`v`,`configMap`:{`name`:`c`%s}}]";
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trireme.node.linux.Commands;
 
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Runs {@link Scenarios} in a JVM with its own mount namespace, the C locale and umask 077. */
+@Tag("root")
 final class VolumeMountsIT {
     @TestFactory
     Stream<DynamicTest> inAMountNamespace(@TempDir Path root) throws InterruptedException {

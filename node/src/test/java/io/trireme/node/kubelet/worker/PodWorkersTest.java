@@ -33,6 +33,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /** The workers and the node's status, between a fake API server and a runtime in memory. */
+@Tag("linux")
 final class PodWorkersTest {
     @TempDir Path root;
     private final Deque<Runnable> closers = new ArrayDeque<>();

@@ -10,6 +10,7 @@ import io.trireme.store.ratis.config.StoreLimits;
 import io.trireme.store.ratis.config.StoreTls;
 import io.trireme.store.ratis.rows.RocksRows;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** Files linked to {@code /dev/full} fail as those on a full disk do. */
+@Tag("linux")
 class DataDiskTest {
     private static final Path FULL = Path.of("/dev/full");
 

@@ -19,6 +19,7 @@ import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -292,6 +293,7 @@ final class PeerTransportTest {
     }
 
     @Test
+    @Tag("linux")
     void aServerMustBeNamedInItsCertificate() throws Exception {
         try (var _ = listen("127.0.0.2")) {
             assertThrows(

@@ -1,0 +1,42 @@
+name: tests
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 1 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  quick:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - run: ./trireme test --quick
+  all:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - run: sudo .ci/run
+  nightly:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        # `scenarios` needs the recordings, and `apply` a kube-apiserver.
+        step: [simulation, fuzz, chaos, overload, restarts, package, upgrade, power-cuts, random-faults]
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # `upgrade` builds the releases
+      - run: sudo .ci/nightly ${{ matrix.step }}
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: ${{ matrix.step }}
+          path: target/nightly
