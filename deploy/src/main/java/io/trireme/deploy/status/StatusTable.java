@@ -32,7 +32,7 @@ public final class StatusTable {
                             raft.map(ServerStatus.Raft::role).orElse(server.state().label()),
                             raft.map(one -> String.valueOf(one.term())).orElse("-"),
                             raft.map(one -> String.valueOf(one.appliedIndex())).orElse("-"),
-                            raft.map(one -> String.valueOf(one.lag())).orElse("-"),
+                            raft.map(one -> String.valueOf(lag(server, one, status))).orElse("-"),
                             server.versions()
                                     .map(one -> String.valueOf(one.server()))
                                     .orElse("-")));
@@ -131,6 +131,17 @@ public final class StatusTable {
             notes.add(UpgradeCheck.loading(server.name()));
         }
         return notes;
+    }
+
+    /** A stalled or cut-off server does not learn how far the others are. */
+    private static long lag(ServerStatus server, ServerStatus.Raft own, ClusterStatus status) {
+        if (server.ready() && status.findCause(server).isEmpty()) {
+            return own.lag();
+        }
+        return status.servers().stream()
+                .flatMap(other -> other.raft().stream())
+                .mapToLong(other -> other.appliedIndex() - own.appliedIndex())
+                .reduce(own.lag(), Math::max);
     }
 
     private static String readiness(ServerStatus server, ClusterStatus status) {

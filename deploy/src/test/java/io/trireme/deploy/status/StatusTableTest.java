@@ -22,6 +22,34 @@ final class StatusTableTest {
     }
 
     @Test
+    void serverThatIsNotReadyLagsBehindTheOthersThoughItReportsNoLag() {
+        String table =
+                StatusTable.of(
+                        ClusterStatus.of(
+                                List.of(
+                                        applied("a", true, 50),
+                                        applied("b", true, 49),
+                                        applied("c", false, 8))),
+                        Instant.EPOCH);
+
+        assertEquals(
+                List.of("LAG", "0", "0", "42"),
+                table.lines().limit(4).map(line -> line.split(" +", -1)[7]).toList());
+    }
+
+    private static ServerStatus applied(String name, boolean ready, long index) {
+        var raft = new Raft("follower", 3, "a", Duration.ZERO, index, 0, 9, false);
+        return new ServerStatus(
+                name,
+                Optional.empty(),
+                "127.0.0.1:1",
+                ready,
+                "",
+                Optional.of(raft),
+                new TreeMap<>());
+    }
+
+    @Test
     void downServerHasDashesAndAReason() {
         var up =
                 new ServerStatus(
