@@ -20,7 +20,7 @@ need_test_programs() {
   need gcc "tests build a library that delays fsync" build-essential gcc
   need setsid "it starts servers that outlive a command" util-linux
   need dig "tests query the cluster's DNS" bind9-dnsutils
-  need_without_service promtool "it tests the alerts" prometheus promtool
+  need ps "tests need the kill program of its package" procps
   need_stopped haproxy "tests configure a real HAProxy"
   need shellcheck "it checks the shell scripts" shellcheck
   need node "it checks the console's JavaScript" nodejs
@@ -32,6 +32,7 @@ need_test_programs() {
   need_node_programs
   need slirp4netns "tests give nodes an uplink" slirp4netns
   need_without_service prometheus "tests scrape a cluster with it" prometheus
+  need_without_service promtool "it tests the alerts" prometheus promtool
 }
 
 lint() {

@@ -76,7 +76,7 @@ import java.util.Arrays;
         },
         footer = {
             "",
-            "In a checkout, `trireme test` runs everything that CI runs, `trireme build`",
+            "In a checkout, `trireme test` runs the tests, `trireme build`",
             "builds only, and `trireme package` writes a tarball and a .deb."
         },
         mixinStandardHelpOptions = true,

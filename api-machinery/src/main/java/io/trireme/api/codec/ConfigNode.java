@@ -87,7 +87,7 @@ public record ConfigNode(JsonNode value, String path, boolean confidential) {
         if (!supported.contains(requireText())) {
             throw error(
                     "Unsupported value: %s: supported values: \"%s\""
-                            .formatted(GoText.quoted(text()), String.join("\", \"", supported)));
+                            .formatted(shown(), String.join("\", \"", supported)));
         }
         return text();
     }
@@ -123,11 +123,15 @@ public record ConfigNode(JsonNode value, String path, boolean confidential) {
     }
 
     public IllegalArgumentException duplicate() {
-        return error("Duplicate value: " + GoText.quoted(text()));
+        return error("Duplicate value: " + shown());
     }
 
     public IllegalArgumentException error(String message) {
         return new IllegalArgumentException((path.isEmpty() ? "the file" : path) + ": " + message);
+    }
+
+    private String shown() {
+        return GoText.quoted(confidential ? "..." : text());
     }
 
     private void requireType(Predicate<JsonNode> type, String name) {

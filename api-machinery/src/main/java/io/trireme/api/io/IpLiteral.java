@@ -19,16 +19,14 @@ public final class IpLiteral {
 
     /** Reads {@code 10.0.0.0/8}, {@code fd00::/8} or a single address. */
     public static Optional<IpRange> parseRange(String text) {
-        return parse(text)
-                .map(IpLiteral::fromInet)
-                .map(one -> new IpRange(one, one.width(), false))
-                .or(
-                        () ->
-                                IpRange.find(text)
-                                        .filter(
-                                                range ->
-                                                        !range.address().leadingZeros()
-                                                                && !range.address().isMapped()));
+        if (!IpRange.isCidr(text)) {
+            return parse(text)
+                    .map(IpLiteral::fromInet)
+                    .map(one -> new IpRange(one, one.width(), false));
+        }
+        return IpRange.find(text)
+                .map(range -> new IpRange(fromInet(toInet(range.address())), range.length(), false))
+                .filter(range -> range.length() <= range.address().width());
     }
 
     public static IpAddress fromInet(InetAddress address) {

@@ -77,7 +77,14 @@ public final class PluginArguments {
     }
 
     public List<String> strings(String name) {
-        return node(name).texts();
+        return node(name).items().stream().map(PluginArguments::requireString).toList();
+    }
+
+    private static String requireString(ConfigNode item) {
+        if (!item.isSet()) {
+            throw item.invalid("must be a string");
+        }
+        return item.text();
     }
 
     /** A nested object, which is empty if absent. */

@@ -4,7 +4,6 @@ import io.trireme.api.io.IpLiteral;
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.IpRange;
 
-import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.Optional;
@@ -57,7 +56,8 @@ public record IpPrefix(InetAddress network, int length) implements Comparable<Ip
 
     /** The address after the network address. */
     public InetAddress firstHost() {
-        return IpLiteral.toInet(range().nth(BigInteger.ONE));
+        IpAddress first = IpLiteral.fromInet(network);
+        return IpLiteral.toInet(new IpAddress(first.value().setBit(0), first.width(), false));
     }
 
     /** Orders by family, then by network address, then by length. */

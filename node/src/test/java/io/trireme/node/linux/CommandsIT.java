@@ -13,7 +13,6 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 
-@Tag("root")
 final class CommandsIT {
     private final Commands commands = new Commands();
 
@@ -51,6 +50,7 @@ final class CommandsIT {
     }
 
     @Test
+    @Tag("root")
     void rejectedNftablesScriptChangesNothing() throws Exception {
         try (var namespace = NetworkNamespace.open()) {
             var nftables = new Nftables(namespace.commands());
@@ -65,6 +65,7 @@ final class CommandsIT {
     }
 
     @Test
+    @Tag("root")
     void programsAndSocketsOfATestShareItsNamespace() throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (var namespace = NetworkNamespace.open();

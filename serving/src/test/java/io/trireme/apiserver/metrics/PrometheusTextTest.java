@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -108,6 +109,7 @@ final class PrometheusTextTest {
     }
 
     @Test
+    @Tag("linux")
     void processSaysWhatItTakes() {
         String text = text();
         for (String name :

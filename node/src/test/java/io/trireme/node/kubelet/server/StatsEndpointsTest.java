@@ -16,6 +16,7 @@ import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.node.kubelet.server.FakeMachine.Layout;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** From the kernel's files to the responses, for both versions of cgroups. */
+@Tag("linux")
 final class StatsEndpointsTest {
     private static final String CONTAINER = "/pods/0/containers/0";
 

@@ -34,6 +34,7 @@ import io.trireme.node.task.Wakeup;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+@Tag("linux")
 final class PodActionsTest {
     @TempDir Path root;
     private final FakeNode node = new FakeNode();
