@@ -1,4 +1,3 @@
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -10,33 +9,29 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 
 /**
- * Writes the table of protobuf messages (messages.tsv). Numbers and types come from a
- * FileDescriptorSet; JSON names, and what Go does with a field that has no value, are not in it:
- * they are facts of the Go structs and are read from the type information that every Go program
- * carries. Nothing of the programs is run.
+ * Writes the table of protobuf messages (messages.tsv) from the type information that every Go
+ * program carries. The tags of Kubernetes' structs have each field's number, its JSON name, and
+ * whether it is omitted when unset. The programs are not run.
  *
- * <p>Arguments: messages.fds.gz, the file to write, and Go programs of the same Kubernetes release
- * for linux/amd64, stripped or not: kubectl has all API groups, helm those of custom resources.
+ * <p>Arguments: the file to write, and Go programs of one Kubernetes release for linux/amd64,
+ * stripped or not. kube-apiserver alone has all API groups.
  */
 final class MessageTable {
     private static final Pattern JSON = Pattern.compile("json:\"([^\"]*)\"");
     private static final Pattern PROTOBUF = Pattern.compile("protobuf:\"[^\",]*,(\\d+)[^\"]*\"");
 
-    /** Packages whose messages no API of a Kubernetes server speaks. */
-    private static final List<String> LEFT_OUT =
-            List.of(
-                    "k8s.io.metrics.",
-                    "k8s.io.apimachinery.pkg.apis.testapigroup.",
-                    "k8s.io.apimachinery.pkg.runtime.Type",
-                    "k8s.io.apimachinery.pkg.runtime.Unknown");
+    private static final Pattern API_TYPE =
+            Pattern.compile(
+                    "k8s\\.io/(api/\\w+|apimachinery/pkg/apis/meta"
+                            + "|apiextensions-apiserver/pkg/apis/apiextensions)/v\\w+\\.[A-Z]\\w*");
 
     /** Messages that the codec reads by code of its own, or that nothing refers to. */
     private static final Pattern OWN_CODE =
@@ -47,229 +42,122 @@ final class MessageTable {
     /** Messages around any JSON. */
     private static final Pattern RAW = Pattern.compile(".*\\.(RawExtension|FieldsV1|JSON)");
 
-    private final Map<String, Descriptors.Message> messages;
-    private final Map<String, List<GoTypes.Field>> structs = new HashMap<>();
+    /** Slices with a message of their own, marked {@code +protobuf.nullable} in Go's source. */
+    private static final Pattern WRAPPED = Pattern.compile(".*\\.(ExtraValue|Verbs)");
 
-    private MessageTable(Map<String, Descriptors.Message> messages) {
-        this.messages = messages;
+    /** Protobuf types by Go's {@code reflect.Kind}. */
+    private static final Map<Integer, String> SCALARS =
+            Map.of(1, "bool", 2, "int64", 5, "int32", 6, "int64", 14, "double", 24, "string");
+
+    private final GoTypes go;
+    private final Map<String, String> lines;
+
+    private MessageTable(GoTypes go, Map<String, String> lines) {
+        this.go = go;
+        this.lines = lines;
     }
 
     public static void main(String[] args) throws IOException {
-        var table = new MessageTable(Descriptors.read(Path.of(args[0])));
-        for (int i = 2; i < args.length; i++) {
-            new GoTypes(Files.readAllBytes(Path.of(args[i])))
-                    .structs()
-                    .forEach(table.structs::putIfAbsent);
-        }
         var lines = new TreeMap<String, String>();
-        table.messages.forEach(
-                (name, message) -> {
-                    boolean leftOut = LEFT_OUT.stream().anyMatch(name::startsWith);
-                    if (!leftOut && !message.mapEntry() && !OWN_CODE.matcher(name).matches()) {
-                        table.line(name, message, lines);
-                    }
-                });
+        for (int i = 1; i < args.length; i++) {
+            new MessageTable(new GoTypes(Files.readAllBytes(Path.of(args[i]))), lines).addAll();
+        }
         var text = new StringBuilder();
         lines.forEach((name, fields) -> text.append(name).append('\t').append(fields).append('\n'));
-        Files.writeString(Path.of(args[1]), text);
+        Files.writeString(Path.of(args[0]), text);
     }
 
-    /** {@code k8s.io.api.core.v1.Pod} as the schemas name it: {@code io.k8s.api.core.v1.Pod}. */
-    private static String definition(String message) {
-        return message.replaceFirst("^k8s\\.io\\.", "io.k8s.")
-                .replace("apiextensions_apiserver", "apiextensions-apiserver");
-    }
-
-    private static String goName(String message) {
-        int dot = message.lastIndexOf('.');
-        String folder = message.substring("k8s.io.".length(), dot).replace('.', '/');
-        return "k8s.io/"
-                + folder.replace("apiextensions_apiserver", "apiextensions-apiserver")
-                + message.substring(dot);
-    }
-
-    private void line(String name, Descriptors.Message message, Map<String, String> lines) {
-        String definition = definition(name);
-        String scope = definition.substring(0, definition.lastIndexOf('.') + 1);
-        var struct = structs.get(goName(name));
-        if (RAW.matcher(name).matches()) {
-            lines.put(definition, "1?:raw");
-        } else if (struct != null) {
-            var fields = new ArrayList<String>();
-            struct.forEach(field -> field(message, field, scope, fields));
-            lines.put(definition, String.join(" ", fields));
-        } else if (message.fields().keySet().equals(Set.of(1))
-                && message.fields().get(1).name().equals("items")) {
-            // A slice with a message of its own, as protobuf has no lists inside maps.
-            lines.put(definition, "1=:" + type(message.fields().get(1), scope));
-        } else {
-            System.err.println("no Go struct, left out: " + name);
-        }
-    }
-
-    private void field(
-            Descriptors.Message message, GoTypes.Field go, String scope, List<String> fields) {
-        var protobuf = PROTOBUF.matcher(go.tag());
-        if (!protobuf.find()) {
-            return;
-        }
-        var json = JSON.matcher(go.tag());
-        var words = List.of((json.find() ? json.group(1) : "").split(",", -1));
-        int number = Integer.parseInt(protobuf.group(1));
-        var field = message.fields().get(number);
-        if (field == null) {
-            throw new IllegalStateException("no field " + number + " for " + go);
-        }
-        boolean list = go.kind() == GoTypes.SLICE || go.kind() == GoTypes.MAP;
-        boolean struct = go.kind() == GoTypes.STRUCT;
-        char presence =
-                go.kind() == GoTypes.POINTER
-                        ? '?'
-                        : words.contains("omitzero")
-                                ? '~'
-                                : words.contains("omitempty") && !struct
-                                        ? '='
-                                        : list && field.single() && !field.bytes() ? '?' : '!';
-        fields.add("" + number + presence + words.getFirst() + ':' + type(field, scope));
-    }
-
-    private String type(Descriptors.Field field, String scope) {
-        if (!field.single()
-                && messages.containsKey(field.type())
-                && messages.get(field.type()).mapEntry()) {
-            return "{}" + name(messages.get(field.type()).fields().get(2).type(), scope);
-        }
-        return (field.single() ? "" : "[]") + name(field.type(), scope);
-    }
-
-    private static String name(String type, String scope) {
-        String name = definition(type);
-        boolean near = name.startsWith(scope) && name.indexOf('.', scope.length()) < 0;
-        return near ? name.substring(scope.length()) : name;
-    }
-}
-
-/** What a FileDescriptorSet says of messages. */
-final class Descriptors {
-    private static final Map<Long, String> SCALARS =
-            Map.of(1L, "double", 3L, "int64", 5L, "int32", 8L, "bool", 9L, "string", 12L, "bytes");
-
-    record Field(String name, boolean single, String type) {
-        boolean bytes() {
-            return type.equals("bytes");
-        }
-    }
-
-    record Message(Map<Integer, Field> fields, boolean mapEntry) {}
-
-    private record Part(int number, long value, byte[] bytes) {}
-
-    private Descriptors() {}
-
-    static Map<String, Message> read(Path file) throws IOException {
-        byte[] set;
-        try (var in = new GZIPInputStream(new ByteArrayInputStream(Files.readAllBytes(file)))) {
-            set = in.readAllBytes();
-        }
-        var messages = new TreeMap<String, Message>();
-        for (var one : parts(set)) {
-            var parts = parts(one.bytes());
-            String scope = text(parts, 2) + ".";
-            parts.stream()
-                    .filter(part -> part.number() == 4)
-                    .forEach(part -> message(part.bytes(), scope, messages));
-        }
-        return messages;
-    }
-
-    private static void message(byte[] bytes, String scope, Map<String, Message> messages) {
-        var parts = parts(bytes);
-        String name = scope + text(parts, 1);
-        var fields = new TreeMap<Integer, Field>();
-        boolean mapEntry = false;
-        for (var part : parts) {
-            switch (part.number()) {
-                case 2 -> {
-                    var field = parts(part.bytes());
-                    String reference = text(field, 6);
-                    fields.put(
-                            (int) number(field, 3),
-                            new Field(
-                                    text(field, 1),
-                                    number(field, 4) != 3,
-                                    reference.isEmpty()
-                                            ? SCALARS.get(number(field, 5))
-                                            : reference.substring(1)));
-                }
-                case 3 -> message(part.bytes(), name + ".", messages);
-                case 7 -> mapEntry = true;
-                default -> {}
+    private void addAll() {
+        for (long struct : go.structs()) {
+            if (API_TYPE.matcher(go.typeName(struct)).matches()
+                    && go.fields(struct).stream().anyMatch(f -> PROTOBUF.matcher(f.tag()).find())) {
+                add(struct);
             }
         }
-        messages.put(name, new Message(fields, mapEntry));
     }
 
-    private static String text(List<Part> parts, int number) {
-        return parts.stream()
-                .filter(part -> part.number() == number)
-                .map(part -> new String(part.bytes(), StandardCharsets.UTF_8))
-                .findFirst()
-                .orElse("");
-    }
-
-    private static long number(List<Part> parts, int number) {
-        return parts.stream()
-                .filter(part -> part.number() == number)
-                .findFirst()
-                .orElseThrow()
-                .value();
-    }
-
-    private static List<Part> parts(byte[] bytes) {
-        var in = ByteBuffer.wrap(bytes);
-        var parts = new ArrayList<Part>();
-        while (in.hasRemaining()) {
-            long tag = varint(in);
-            boolean nested = (tag & 7) == 2;
-            long value = varint(in);
-            byte[] content = new byte[nested ? (int) value : 0];
-            in.get(content);
-            parts.add(new Part((int) (tag >> 3), value, content));
+    /** Adds a message and those it refers to, and returns its name in the schemas. */
+    private String add(long type) {
+        String name = go.typeName(type).replace("k8s.io/", "io.k8s.").replace('/', '.');
+        // Reserve the line first: JSONSchemaProps refers to itself.
+        if (!OWN_CODE.matcher(name).matches() && lines.putIfAbsent(name, "") == null) {
+            String scope = name.substring(0, name.lastIndexOf('.') + 1);
+            lines.put(name, RAW.matcher(name).matches() ? "1?:raw" : fields(type, scope));
         }
-        return parts;
+        return name;
     }
 
-    private static long varint(ByteBuffer in) {
-        long value = 0;
-        for (int shift = 0; ; shift += 7) {
-            byte b = in.get();
-            value |= (long) (b & 0x7f) << shift;
-            if (b >= 0) {
-                return value;
+    private String fields(long type, String scope) {
+        if (isWrapped(type)) {
+            return "1=:[]" + type(go.element(type), scope);
+        }
+        var fields = new ArrayList<String>();
+        for (var field : go.fields(type)) {
+            var protobuf = PROTOBUF.matcher(field.tag());
+            if (protobuf.find()) {
+                var json = JSON.matcher(field.tag());
+                var words = List.of((json.find() ? json.group(1) : "").split(",", -1));
+                String head = protobuf.group(1) + presence(field.type(), words) + words.getFirst();
+                fields.add(head + ':' + type(field.type(), scope));
             }
         }
+        return String.join(" ", fields);
+    }
+
+    private char presence(long type, List<String> jsonTag) {
+        if (go.kind(type) == GoTypes.POINTER) {
+            return '?';
+        }
+        if (jsonTag.contains("omitzero")) {
+            return '~';
+        }
+        if (jsonTag.contains("omitempty") && go.kind(type) != GoTypes.STRUCT) {
+            return '=';
+        }
+        return isWrapped(type) ? '?' : '!';
+    }
+
+    private boolean isWrapped(long type) {
+        return go.kind(type) == GoTypes.SLICE && WRAPPED.matcher(go.typeName(type)).matches();
+    }
+
+    private String type(long type, String scope) {
+        int kind = go.kind(type);
+        if (kind == GoTypes.STRUCT || isWrapped(type)) {
+            return add(type).replace(scope, "");
+        }
+        return switch (kind) {
+            case GoTypes.POINTER -> type(go.element(type), scope);
+            case GoTypes.MAP -> "{}" + type(go.element(type), scope);
+            case GoTypes.SLICE ->
+                    go.kind(go.element(type)) == GoTypes.BYTE
+                            ? "bytes"
+                            : "[]" + type(go.element(type), scope);
+            default -> Objects.requireNonNull(SCALARS.get(kind), "kind " + kind + " in " + scope);
+        };
     }
 }
 
 /** The structs of a Go program, as its run-time type information (internal/abi) describes them. */
 final class GoTypes {
+    static final int BYTE = 8;
     static final int MAP = 21;
     static final int POINTER = 22;
     static final int SLICE = 23;
     static final int STRUCT = 25;
 
     private static final int TYPE_BYTES = 48;
+    private static final int SLICE_BYTES = 56;
     private static final int STRUCT_BYTES = 80;
     private static final int HAS_PACKAGE = 1;
-    private static final int EXTRA_STAR = 2;
     private static final int NAMED = 4;
 
     private final ByteBuffer program;
     private final Map<String, long[]> sections = new HashMap<>();
-    private final Map<Long, Boolean> seen = new HashMap<>();
-    private final Map<String, List<Field>> structs = new TreeMap<>();
+    private final long types;
+    private final long[] links;
 
-    record Field(String tag, int kind) {}
+    record Field(String tag, long type) {}
 
     GoTypes(byte[] elf) {
         program = ByteBuffer.wrap(elf).order(ByteOrder.LITTLE_ENDIAN);
@@ -291,23 +179,28 @@ final class GoTypes {
                         program.getLong(header + 32)
                     });
         }
+        // A position-independent program has its types among the relocated data.
+        types = sections.getOrDefault(".data.rel.ro", sections.get(".rodata"))[0];
+        links =
+                Objects.requireNonNull(
+                        sections.getOrDefault(".data.rel.ro.typelink", sections.get(".typelink")),
+                        "no typelink section: adapt GoTypes to this program's Go version");
     }
 
-    /** By package path and name: {@code k8s.io/api/core/v1.Pod}. */
-    Map<String, List<Field>> structs() {
-        long types = sections.get(".rodata")[0];
-        long[] links = sections.get(".typelink");
+    /** The addresses of all struct types. */
+    List<Long> structs() {
         Deque<Long> open = new ArrayDeque<>();
         for (long at = 0; at < links[2]; at += 4) {
             open.add(types + program.getInt((int) (links[1] + at)));
         }
+        var seen = new HashSet<Long>();
         while (!open.isEmpty()) {
             long type = open.pop();
-            if (seen.put(type, true) == null) {
-                visit(type, types, open);
+            if (seen.add(type)) {
+                visit(type, open);
             }
         }
-        return structs;
+        return seen.stream().filter(type -> kind(type) == STRUCT).toList();
     }
 
     private int offset(long address) {
@@ -323,36 +216,43 @@ final class GoTypes {
         return program.getLong(offset(address));
     }
 
-    private int kind(long type) {
+    int kind(long type) {
         return program.get(offset(type) + 23) & 31;
     }
 
-    private void visit(long type, long types, Deque<Long> open) {
+    private void visit(long type, Deque<Long> open) {
         switch (kind(type)) {
-            case POINTER, SLICE -> open.push(word(type + TYPE_BYTES));
-            case MAP -> open.push(word(type + TYPE_BYTES + 8));
-            case STRUCT -> struct(type, types, open);
+            case POINTER, SLICE, MAP -> open.push(element(type));
+            case STRUCT -> fields(type).forEach(field -> open.push(field.type()));
             default -> {}
         }
     }
 
-    private void struct(long type, long types, Deque<Long> open) {
-        long list = word(type + TYPE_BYTES + 8);
-        long count = word(type + TYPE_BYTES + 16);
+    /** The type that a pointer refers to, or that of the values of a slice or map. */
+    long element(long type) {
+        return word(type + TYPE_BYTES + (kind(type) == MAP ? 8 : 0));
+    }
+
+    List<Field> fields(long struct) {
+        long list = word(struct + TYPE_BYTES + 8);
+        long count = word(struct + TYPE_BYTES + 16);
         var fields = new ArrayList<Field>();
         for (int i = 0; i < count; i++) {
-            long fieldType = word(list + 24L * i + 8);
-            fields.add(new Field(name(word(list + 24L * i)).getLast(), kind(fieldType)));
-            open.push(fieldType);
+            fields.add(new Field(name(word(list + 24L * i)).getLast(), word(list + 24L * i + 8)));
         }
+        return fields;
+    }
+
+    /** The name of a struct or slice, such as {@code k8s.io/api/core/v1.Pod}, or else empty. */
+    String typeName(long type) {
         int flags = program.get(offset(type) + 20);
-        if ((flags & HAS_PACKAGE) != 0 && (flags & NAMED) != 0) {
-            String name = name(types + program.getInt(offset(type) + 40)).getFirst();
-            String bare = (flags & EXTRA_STAR) != 0 ? name.substring(1) : name;
-            int path = program.getInt(offset(type + STRUCT_BYTES));
-            structs.put(
-                    name(types + path).getFirst() + bare.substring(bare.lastIndexOf('.')), fields);
+        if ((flags & HAS_PACKAGE) == 0 || (flags & NAMED) == 0) {
+            return "";
         }
+        String name = name(types + program.getInt(offset(type) + 40)).getFirst();
+        int path =
+                program.getInt(offset(type + (kind(type) == STRUCT ? STRUCT_BYTES : SLICE_BYTES)));
+        return name(types + path).getFirst() + name.substring(name.lastIndexOf('.'));
     }
 
     /** A name and its tag. */
