@@ -29,12 +29,12 @@
     </resources>
     <plugins>
       <plugin>
-        <!-- Finds the recorded answers of a real Kubernetes, for the tests of other modules, too. -->
+        <!-- The tests of other modules use the recordings and checksum files, too. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
             <id>recordings</id><phase>package</phase><goals><goal>test-jar</goal></goals>
-            <configuration><includes><include>io/trireme/api/Recordings.class</include></includes></configuration>
+            <configuration><includes><include>io/trireme/api/*Recordings.class</include><include>io/trireme/api/Checksums.class</include></includes></configuration>
           </execution>
         </executions>
       </plugin>

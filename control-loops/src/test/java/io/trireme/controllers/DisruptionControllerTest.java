@@ -155,6 +155,31 @@ class DisruptionControllerTest {
         }
     }
 
+    @Test
+    void budgetsWithoutPodsOrWithUnmanagedOnesGetEvents() {
+        var template = deployment("web", 1, "img:1").getSpec().getTemplate();
+        cluster.server.add(
+                new PodBuilder()
+                        .withNewMetadataLike(template.getMetadata())
+                        .withName("stray")
+                        .withNamespace("shop")
+                        .endMetadata()
+                        .withSpec(template.getSpec())
+                        .build());
+        cluster.server.add(budget("unmanaged", "web", null, new IntOrString(1)));
+        cluster.server.add(budget("empty", "none", null, new IntOrString(1)));
+
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
+            eventually(
+                    () -> assertTrue(shop.messages("NoPods").contains("No matching pods found")));
+            eventually(
+                    () ->
+                            assertTrue(
+                                    shop.messages("UnmanagedPods").stream()
+                                            .anyMatch(one -> one.contains("{app: web,}"))));
+        }
+    }
+
     private long statusWrites(String name) {
         return cluster.server.calls().stream()
                 .filter(call -> call.method().equals("PUT"))

@@ -206,6 +206,11 @@ class NodeControllersTest {
         try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
             // The other pod's end shows that both were looked at.
             eventually(() -> assertTrue(terminating("first")));
+            eventually(
+                    () ->
+                            assertTrue(
+                                    shop.messages("TaintManagerEviction")
+                                            .contains("Marking for deletion Pod shop/first")));
             Pod _ =
                     cluster.client
                             .resource(Pod.class)
@@ -233,5 +238,28 @@ class NodeControllersTest {
         try (var _ = cluster.openManager(config)) {
             eventually(() -> assertEquals(List.of(), shop.pods()));
         }
+    }
+
+    @Test
+    void podOfANodeThatIsGoneFailsWithTheReason() {
+        cluster.server.add(namespace("shop"));
+        Pod held = podOn("ghost", "held", 600);
+        held.getMetadata().setFinalizers(List.of("farm.test/hold"));
+        cluster.server.add(held);
+        var config =
+                ControllerManagerConfig.of("a", "PEM")
+                        .withPodGc(
+                                new PodGcConfig(
+                                        Duration.ofMillis(100), Duration.ofMillis(200), 100));
+
+        try (var _ = cluster.openManager(config)) {
+            eventually(() -> assertTrue(terminating("held")));
+        }
+
+        Pod failed = cluster.find(Pod.class, "held").orElseThrow();
+        var condition = PodStates.condition(failed, "DisruptionTarget").orElseThrow();
+        assertEquals("Failed", failed.getStatus().getPhase());
+        assertEquals("DeletionByPodGC", condition.getReason());
+        assertEquals("PodGC: node no longer exists", condition.getMessage());
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trireme.api.GroupVersion;
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.RecordedExchanges;
 import io.trireme.api.RecordedExchanges.Exchange;
 import io.trireme.api.schema.Schema;
@@ -54,6 +55,7 @@ class FieldOwnersTranscriptTest {
         return exchange.replyBody().path("kind").asString("");
     }
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> appliesGiveTheRecordedOwners() {
         var stored = new HashMap<String, ObjectNode>();
@@ -150,6 +152,7 @@ class FieldOwnersTranscriptTest {
         return ServerSideApply.apply(live, config, schema(config), options);
     }
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> createsGiveTheRecordedOwners() {
         var tests = new ArrayList<DynamicTest>();
@@ -206,6 +209,7 @@ class FieldOwnersTranscriptTest {
                 });
     }
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> updatesGiveTheRecordedOwners() {
         var tests = new ArrayList<DynamicTest>();

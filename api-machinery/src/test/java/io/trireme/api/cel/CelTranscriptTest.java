@@ -3,6 +3,7 @@ package io.trireme.api.cel;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Transcript;
 import io.trireme.api.status.FieldError;
 
@@ -48,6 +49,7 @@ class CelTranscriptTest {
         return causes;
     }
 
+    @NeedsRecordings
     @Test
     void declarationsAreJudgedAsRecorded() throws IOException {
         int refused = 0;
@@ -68,11 +70,13 @@ class CelTranscriptTest {
         }
     }
 
+    @NeedsRecordings
     @Test
     void rulesOnObjectsAreJudgedAsRecorded() throws IOException {
         replay("case 10");
     }
 
+    @NeedsRecordings
     @Test
     void ratchetingIsAsRecorded() throws IOException {
         replay("case 12");

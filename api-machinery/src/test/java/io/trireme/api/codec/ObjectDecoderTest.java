@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.GroupVersion;
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 import io.trireme.api.schema.Schema;
 import io.trireme.api.schema.SchemaCatalog;
@@ -153,7 +154,7 @@ class ObjectDecoderTest {
         assertEquals("[{\"op\":\"test\"}]", parsed.value().toString());
     }
 
-    /** Reads recorded objects beside the project; passes over where they are not there. */
+    @NeedsRecordings
     @Test
     void filledObjectsOfEveryKindAreReadWithoutLoss() throws IOException {
         Path golden = Recordings.require("golden");

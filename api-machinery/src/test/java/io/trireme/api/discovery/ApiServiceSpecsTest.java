@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.GroupVersion;
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 
 /** Every version that is built in has the APIService that a Kubernetes 1.36 server made for it. */
 final class ApiServiceSpecsTest {
+    @NeedsRecordings
     @Test
     void theyAreThoseOfKubernetes() throws IOException {
         var file = Recordings.require("bootstrap/apiregistration.k8s.io_v1_apiservices.yaml");

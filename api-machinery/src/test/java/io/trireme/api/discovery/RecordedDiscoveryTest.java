@@ -3,6 +3,7 @@ package io.trireme.api.discovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trireme.api.GroupVersion;
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
 
@@ -49,6 +50,7 @@ class RecordedDiscoveryTest {
                 .forEach(one -> into.put(version + " " + one.get("name").stringValue(), one));
     }
 
+    @NeedsRecordings
     @Test
     void everyResourceIsServedAsByKubernetes() throws IOException {
         var expected = new TreeMap<String, JsonNode>();
@@ -62,6 +64,7 @@ class RecordedDiscoveryTest {
         assertEquals(expected, actual);
     }
 
+    @NeedsRecordings
     @Test
     void nothingIsServedThatKubernetesDoesNot() throws IOException {
         var versions = new TreeSet<String>();
@@ -83,6 +86,7 @@ class RecordedDiscoveryTest {
                 : version.group() + "_" + version.version() + ".json";
     }
 
+    @NeedsRecordings
     @Test
     void groupsAreThoseOfKubernetes() throws IOException {
         assertEquals(recorded("api.json"), documents.apiVersions("<server>"));
@@ -95,6 +99,7 @@ class RecordedDiscoveryTest {
         }
     }
 
+    @NeedsRecordings
     @Test
     void aggregatedDiscoveryIsThatOfKubernetes() throws IOException {
         assertEquals(recorded("aggregated-apis.json"), documents.aggregatedApis());

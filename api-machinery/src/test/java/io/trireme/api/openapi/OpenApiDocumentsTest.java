@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.Checksums;
 import io.trireme.api.codec.Json;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.schema.SchemaCatalog;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import tools.jackson.databind.JsonNode;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -128,5 +130,18 @@ class OpenApiDocumentsTest {
     @Test
     void documentOfAnotherGroupIsRefused() {
         assertThrows(IllegalArgumentException.class, () -> documents.v3("apis/nonsense/v1"));
+    }
+
+    /** Covers the schema tables, too. Descriptions depend on the build and are left out. */
+    @Test
+    void builtInDocumentsAreUnchanged() throws IOException {
+        var builtIn =
+                new OpenApiDocuments(BuiltInKinds.definitions(), SchemaCatalog.builtIn(), "1.36");
+        var checksums = new Checksums();
+        checksums.add("v2", RecordedOpenApiTest.plain(Json.parse(builtIn.v2())));
+        for (String path : builtIn.paths()) {
+            checksums.add("v3 " + path, RecordedOpenApiTest.plain(Json.parse(builtIn.v3(path))));
+        }
+        checksums.assertMatch("openapi.txt");
     }
 }

@@ -2,6 +2,7 @@ package io.trireme.api.openapi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 import io.trireme.api.codec.Json;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
@@ -39,6 +40,7 @@ class RecordedOpenApiTest {
     private final OpenApiDocuments documents =
             new OpenApiDocuments(BuiltInKinds.definitions(), SchemaCatalog.builtIn(), "1.36");
 
+    @NeedsRecordings
     @Test
     void documentsAreTheRecordedOnes() throws IOException {
         var index = Json.parse(Files.readAllBytes(Recordings.require("openapi/v3-index.json")));
@@ -46,6 +48,7 @@ class RecordedOpenApiTest {
         assertEquals(keys(index.path("paths")), new TreeSet<>(documents.paths()));
     }
 
+    @NeedsRecordings
     @Test
     void definitionsOfVersionThreeAreTheRecordedOnes() throws IOException {
         for (String document : documents.paths()) {
@@ -61,6 +64,7 @@ class RecordedOpenApiTest {
         }
     }
 
+    @NeedsRecordings
     @Test
     void definitionsOfVersionTwoAreTheRecordedOnes() throws IOException {
         JsonNode recorded = plain(read("v2.json.gz").path("definitions"));
@@ -78,6 +82,7 @@ class RecordedOpenApiTest {
         }
     }
 
+    @NeedsRecordings
     @Test
     void pathsAreTheRecordedOnes() throws IOException {
         for (String document : documents.paths()) {
@@ -144,7 +149,7 @@ class RecordedOpenApiTest {
     }
 
     /** Without descriptions; a lone reference and a reference in allOf are the same. */
-    private static JsonNode plain(JsonNode node) {
+    static JsonNode plain(JsonNode node) {
         if (node instanceof ObjectNode object) {
             if (object.path("description").isString()) {
                 object.remove("description");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trireme.api.GroupVersion;
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.RecordedExchanges;
 import io.trireme.api.RecordedExchanges.Exchange;
 import io.trireme.api.schema.Schema;
@@ -36,6 +37,7 @@ class PatchTranscriptTest {
     private static final List<String> DECIDED_LATER =
             List.of("6:", "12:", "16:", "17:", "18:", "41:", "43:");
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> patchesDoWhatTheRecordedServerDid() {
         var stored = new HashMap<String, ObjectNode>();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.RecordedExchanges;
 import io.trireme.api.status.ApiStatusException;
 
@@ -15,11 +16,13 @@ import java.util.stream.Stream;
 
 /** What a real server said to selectors it refused. */
 class SelectorTranscriptTest {
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> labelSelectorsAreRefusedInTheRecordedWords() {
         return refused("labelSelector", text -> LabelSelector.parse(text));
     }
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> fieldSelectorsAreRefusedInTheRecordedWords() {
         return refused("fieldSelector", text -> FieldSelector.parse(text));

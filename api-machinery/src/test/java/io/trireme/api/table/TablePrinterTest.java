@@ -3,9 +3,14 @@ package io.trireme.api.table;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.api.Checksums;
 import io.trireme.api.GroupVersion;
 import io.trireme.api.GroupVersionKind;
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
+import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.kinds.core.EventForms;
 import io.trireme.api.kinds.workload.AutoscalingForms;
@@ -21,13 +26,15 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Compares with the rows a real server printed; passed over where the recordings are absent. */
 class TablePrinterTest {
     private static final JsonMapper JSON = JsonMapper.shared();
 
@@ -52,6 +59,7 @@ class TablePrinterTest {
         return cells.stream().map(JsonNode::toString).toList();
     }
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> rowsAreThoseOfKubernetes() throws IOException {
         var samples = (ArrayNode) JSON.readTree(Recordings.require("tables/samples.json"));
@@ -117,6 +125,7 @@ class TablePrinterTest {
         }
     }
 
+    @NeedsRecordings
     @Test
     void columnsAreThoseOfKubernetes() throws IOException {
         int compared = 0;
@@ -279,5 +288,46 @@ class TablePrinterTest {
                 row(v2));
         var v1 = AutoscalingForms.toV1((ObjectNode) JSON.readTree(v2));
         assertEquals(row(v2), row(v1.toString()));
+    }
+
+    @Test
+    void columnsAreUnchanged() throws IOException {
+        var checksums = new Checksums();
+        for (var definition : BuiltInKinds.definitions()) {
+            checksums.add(
+                    definition.kind().groupVersion() + " " + definition.plural(),
+                    TablePrinter.columns(definition).toString());
+        }
+        checksums.assertMatch("columns.txt");
+    }
+
+    @Test
+    void rowsAreAsWritten() throws IOException {
+        var file = Path.of("src/test/resources/io/trireme/api/table/golden/rows.txt");
+        String golden = Files.readString(file);
+        var present = new StringBuilder();
+        for (String line : golden.lines().filter(one -> !one.startsWith(" ")).toList()) {
+            present.append(line).append('\n');
+            if (!line.isEmpty() && !line.startsWith("#")) {
+                present.append("    |").append(goldenRow(line)).append("|\n");
+            }
+        }
+        if (System.getProperty("golden.rewrite") != null) {
+            Files.writeString(file, present);
+        }
+        assertEquals(Files.readString(file), present.toString());
+    }
+
+    private static String goldenRow(String line) {
+        String[] parts = line.split(" ", 3);
+        var object = (ObjectNode) YamlTrees.parse(parts[2].getBytes(UTF_8)).value();
+        object.put("apiVersion", parts[0]).put("kind", parts[1]);
+        object.withObjectProperty("metadata")
+                .put("name", "x")
+                .put("creationTimestamp", "2026-01-01T00:00:00Z");
+        var cells = new ArrayList<>(row(object.toString()));
+        TablePrinter.rowConditions(definition(kind(object)).orElseThrow(), object)
+                .forEach(condition -> cells.add(condition.toString()));
+        return String.join("|", cells);
     }
 }

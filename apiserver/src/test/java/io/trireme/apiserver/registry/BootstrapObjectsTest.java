@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 import io.trireme.api.codec.YamlTrees;
 
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 
 /** What a new cluster holds before anybody has written to it, held against a real one. */
 final class BootstrapObjectsTest {
+    @NeedsRecordings
     @ParameterizedTest
     @CsvSource({
         "v1_namespaces.yaml, /api/v1/namespaces",

@@ -3,6 +3,8 @@ package io.trireme.apiserver.registry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trireme.api.NeedsRecordings;
+import io.trireme.api.Recordings;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.AfterAll;
@@ -59,6 +61,7 @@ final class TranscriptReplayTest {
 
     /** Each over a registry of its own, at once with others, since some wait for watches to end. */
     @Execution(ExecutionMode.CONCURRENT)
+    @NeedsRecordings
     @ParameterizedTest
     @FieldSource("TOPICS")
     void answersDifferForKnownReasonsOnly(String topic) throws Exception {
@@ -110,6 +113,7 @@ final class TranscriptReplayTest {
                         + outcome);
     }
 
+    @NeedsRecordings
     @Test
     void conformancePageTellsEveryDifference() throws IOException {
         assumeTrue(!KnownDifferences.REWRITE, "the page is written at the end");
@@ -118,7 +122,7 @@ final class TranscriptReplayTest {
 
     @AfterAll
     static void writeConformancePage() throws IOException {
-        if (KnownDifferences.REWRITE) {
+        if (KnownDifferences.REWRITE && Recordings.arePresent()) {
             PAGE.write(ConformancePage.transcripts(TOPICS));
         }
     }

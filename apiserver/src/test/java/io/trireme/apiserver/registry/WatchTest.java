@@ -3,6 +3,7 @@ package io.trireme.apiserver.registry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.apiserver.HttpHeaders;
 import io.trireme.store.Revision;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.memory.ForwardingStore;
@@ -302,5 +303,62 @@ final class WatchTest {
             store.awaitStalledWatch();
             assertEquals(1, registry.get(maps + "?resourceVersion=0").json().path("items").size());
         }
+    }
+
+    @Test
+    void objectIsAddedAndDeletedAsItEntersAndLeavesTheSelector() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            String from = create(registry, "a").text("/metadata/resourceVersion");
+            for (String wood : List.of("ash", "ash", "oak", "fir")) {
+                registry.patch(
+                        "merge",
+                        MAPS + "/a",
+                        "{\"metadata\":{\"labels\":{\"wood\":\"%s\"}}}".formatted(wood));
+            }
+
+            try (var watch =
+                    registry.watch(
+                            MAPS
+                                    + "?watch=1&labelSelector=wood+in+(ash,oak)&resourceVersion="
+                                    + from)) {
+                var events = watch.await(3);
+                assertEquals(List.of("ADDED", "MODIFIED", "DELETED"), texts(events, "/type"));
+                assertEquals(
+                        List.of("ash", "oak", "oak"),
+                        texts(events, "/object/metadata/labels/wood"));
+            }
+        }
+    }
+
+    @Test
+    void onlyTheFirstEventOfATableHasColumns() throws Exception {
+        var table = HttpHeaders.of("Accept", "application/json;as=Table;g=meta.k8s.io;v=v1");
+        try (var registry = TestRegistry.open()) {
+            create(registry, "a");
+            create(registry, "b");
+
+            try (var watch = registry.watch(MAPS + "?watch=1", table)) {
+                var events = watch.await(2);
+                assertEquals(List.of("a", "b"), texts(events, "/object/rows/0/cells/0"));
+                assertEquals(
+                        List.of("Name", ""), texts(events, "/object/columnDefinitions/0/name"));
+            }
+        }
+    }
+
+    @Test
+    void deprecatedPathWatchesOneObject() throws Exception {
+        try (var registry = TestRegistry.open()) {
+            create(registry, "a");
+            create(registry, "b");
+
+            try (var watch = registry.watch("/api/v1/watch/namespaces/default/configmaps/b")) {
+                assertEquals("b", name(watch.await(1).getFirst()));
+            }
+        }
+    }
+
+    private static List<String> texts(List<JsonNode> events, String pointer) {
+        return events.stream().map(event -> event.at(pointer).asString("")).toList();
     }
 }

@@ -3,6 +3,8 @@ package io.trireme.apiserver.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.Checksums;
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 
 import org.junit.jupiter.api.Test;
@@ -29,7 +31,7 @@ final class BootstrapPolicyTest {
         return (ObjectNode) JsonMapper.shared().readTree(text);
     }
 
-    /** Needs the recordings, and is skipped without them. */
+    @NeedsRecordings
     @Test
     void rolesAndBindingsAreThoseOfARecordedServer() throws IOException {
         var folder = Recordings.require("bootstrap");
@@ -66,6 +68,15 @@ final class BootstrapPolicyTest {
                     }
                 });
         assertEquals(Set.of(PATCHED), differing);
+    }
+
+    @Test
+    void rolesAndBindingsAreUnchanged() throws IOException {
+        var checksums = new Checksums();
+        for (var wanted : BootstrapPolicy.all()) {
+            checksums.add(key(wanted.resource().resource(), wanted.object()), wanted.object());
+        }
+        checksums.assertMatch("rbac-bootstrap.txt");
     }
 
     private static String key(String resource, ObjectNode object) {

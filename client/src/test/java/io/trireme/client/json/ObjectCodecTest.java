@@ -3,7 +3,6 @@ package io.trireme.client.json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -34,8 +33,9 @@ import java.util.List;
 import java.util.Map;
 
 class ObjectCodecTest {
-    /** A real server's objects with every field filled; facts beside the project, not in it. */
-    private static final Path GOLDEN = Path.of("../../shared/kubernetes-1.36/golden");
+    /** Objects with every field filled. */
+    private static final Path GOLDEN =
+            Path.of("../api-machinery/src/test/resources/io/trireme/api/codec/protobuf/golden");
 
     private static final Map<String, Class<? extends HasMetadata>> KINDS =
             Map.of(
@@ -78,7 +78,6 @@ class ObjectCodecTest {
 
     @Test
     void objectsWithEveryFieldFilledRoundTrip() throws IOException {
-        assumeTrue(Files.isDirectory(GOLDEN), "passed over: no " + GOLDEN);
         var differing = new ArrayList<String>();
         for (var kind : KINDS.entrySet()) {
             byte[] json = Files.readAllBytes(GOLDEN.resolve(kind.getKey() + ".json"));

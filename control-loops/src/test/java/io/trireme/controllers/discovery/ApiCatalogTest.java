@@ -2,15 +2,15 @@ package io.trireme.controllers.discovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.trireme.api.discovery.DiscoveryDocuments;
+import io.trireme.api.kinds.catalog.BuiltInKinds;
 
 import org.junit.jupiter.api.Test;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 class ApiCatalogTest {
@@ -43,21 +43,11 @@ class ApiCatalogTest {
         assertEquals("widgets", catalog.find("example.com/v1", "Widget").orElseThrow().resource());
     }
 
-    /** Reads what a real server answered; passed over where the recordings are absent. */
     @Test
-    void recordedDiscoveryOfKubernetesIsUnderstood() throws java.io.IOException {
-        Path recorded = Path.of("../../shared/kubernetes-1.36/discovery").toAbsolutePath();
-        assumeTrue(Files.isDirectory(recorded), "no recordings in " + recorded);
+    void discoveryOfTheBuiltInKindsIsUnderstood() {
+        var documents = new DiscoveryDocuments(BuiltInKinds.definitions());
 
-        var catalog =
-                ApiCatalog.of(
-                        List.of(
-                                JSON.readTree(
-                                        Files.readAllBytes(
-                                                recorded.resolve("aggregated-api.json"))),
-                                JSON.readTree(
-                                        Files.readAllBytes(
-                                                recorded.resolve("aggregated-apis.json")))));
+        var catalog = ApiCatalog.of(List.of(documents.aggregatedApi(), documents.aggregatedApis()));
 
         var pods = catalog.find("v1", "Pod").orElseThrow();
         assertTrue(pods.namespaced() && pods.can("deletecollection"));

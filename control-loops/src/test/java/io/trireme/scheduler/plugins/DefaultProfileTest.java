@@ -7,6 +7,7 @@ import static io.trireme.scheduler.plugins.PluginCluster.yaml;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 
@@ -157,6 +158,59 @@ class DefaultProfileTest {
                         + " new claims to deallocate, preemption: 0/3 nodes are available: "
                         + preemption
                         + ".");
+    }
+
+    @Test
+    void podWaitsForTheFirstNodeAndItsBindingIsAnEvent() {
+        cluster.add(pod("p", 1, ""));
+        cluster.start();
+        cluster.awaitOutcome("p", "no nodes available to schedule pods");
+
+        cluster.add(node("a", 4));
+
+        PluginCluster.eventually(
+                () ->
+                        assertEquals(
+                                List.of("Successfully assigned shop/p to a"),
+                                cluster.server().stored(Event.class).stream()
+                                        .filter(event -> event.getReason().equals("Scheduled"))
+                                        .map(Event::getMessage)
+                                        .toList()));
+    }
+
+    @Test
+    void messageNamesTheAntiAffinityOfABoundPod() {
+        String repels =
+                "nodeName: a, affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{"
+                        + BY_HOST
+                        + "}]}}";
+        cluster.add(node("a", 4), pod("x", 1, repels), small("p", ""));
+
+        cluster.start();
+
+        cluster.awaitOutcome(
+                "p",
+                "0/1 nodes are available: 1 node(s) didn't satisfy existing pods anti-affinity"
+                        + " rules. no new claims to deallocate, preemption: 0/1 nodes are"
+                        + " available: 1 No preemption victims found for incoming pod.");
+    }
+
+    @Test
+    void messageNamesThePluginThatNarrowedTheNodes() {
+        String pinned =
+                """
+                affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {
+                  nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [b]}]}]}}}
+                """;
+        cluster.add(node("a", 4), pod("p", 1, pinned));
+
+        cluster.start();
+
+        cluster.awaitOutcome(
+                "p",
+                "0/1 nodes are available: 1 node(s) didn't satisfy plugin(s) [NodeAffinity]. no"
+                        + " new claims to deallocate, preemption: 0/1 nodes are available: 1"
+                        + " Preemption is not helpful for scheduling.");
     }
 
     private static Pod small(String name, String spec) {

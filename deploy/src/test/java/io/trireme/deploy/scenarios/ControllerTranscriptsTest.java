@@ -3,6 +3,7 @@ package io.trireme.deploy.scenarios;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 import io.trireme.apiserver.registry.ConformancePage;
 import io.trireme.apiserver.registry.KnownDifferences;
@@ -44,6 +45,7 @@ final class ControllerTranscriptsTest {
         ClusterPki.openOrCreate(pki, Instant.now());
     }
 
+    @NeedsRecordings
     @ParameterizedTest
     @FieldSource("TOPICS")
     void answersDifferForKnownReasonsOnly(String topic) throws Exception {
@@ -65,6 +67,7 @@ final class ControllerTranscriptsTest {
         differences.judge(topic, outcomes);
     }
 
+    @NeedsRecordings
     @Test
     void conformancePageTellsEveryDifference() throws IOException {
         assumeTrue(!KnownDifferences.REWRITE, "the page is written at the end");
@@ -73,7 +76,7 @@ final class ControllerTranscriptsTest {
 
     @AfterAll
     static void writeConformancePage() throws IOException {
-        if (KnownDifferences.REWRITE) {
+        if (KnownDifferences.REWRITE && Recordings.arePresent()) {
             PAGE.write(ConformancePage.transcripts(TOPICS));
         }
     }

@@ -3,6 +3,7 @@ package io.trireme.deploy.scenarios;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 import io.trireme.apiserver.registry.ConformancePage;
 import io.trireme.apiserver.registry.KnownDifferences;
@@ -64,6 +65,7 @@ final class ScenarioReplayTest {
         ClusterPki.openOrCreate(pki, Instant.now());
     }
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> controllersDoWhatKubernetesDoes() throws IOException, InterruptedException {
         var chosen = recorded().stream().filter(ScenarioReplayTest::isChosen).toList();
@@ -158,6 +160,7 @@ final class ScenarioReplayTest {
         }
     }
 
+    @NeedsRecordings
     @Test
     void conformancePageTellsEveryDifference() throws IOException {
         assumeTrue(!KnownDifferences.REWRITE, "the page is written at the end");
@@ -177,7 +180,7 @@ final class ScenarioReplayTest {
                 KnownDifferences.read(file.getKey()).rewrite(file.getValue());
             }
         }
-        if (KnownDifferences.REWRITE) {
+        if (KnownDifferences.REWRITE && Recordings.arePresent()) {
             PAGE.write(topics());
         }
     }

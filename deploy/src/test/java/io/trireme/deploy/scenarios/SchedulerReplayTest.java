@@ -1,5 +1,6 @@
 package io.trireme.deploy.scenarios;
 
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 
 import org.junit.jupiter.api.DynamicTest;
@@ -18,16 +19,19 @@ import java.util.stream.Stream;
 final class SchedulerReplayTest {
     @TempDir static Path pki;
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> failedScheduling() throws IOException {
         return replay("failed-scheduling.txt");
     }
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> priorityAndPreemption() throws IOException {
         return replay("priority-and-preemption.txt");
     }
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> bindings() throws IOException {
         return replay("scheduled.txt");

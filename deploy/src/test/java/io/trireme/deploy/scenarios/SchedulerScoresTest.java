@@ -9,6 +9,7 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClient;
@@ -40,6 +41,7 @@ final class SchedulerScoresTest {
     private static final Duration WAIT_MAX = Duration.ofSeconds(60);
     private static final Pattern TOTAL = Pattern.compile("\\w=(\\d+)");
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> scoresAndTiesAreKubernetes() throws IOException {
         var seen = new HashSet<List<Long>>();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 import io.trireme.api.codec.IndentedJson;
 import io.trireme.api.codec.Json;
@@ -36,6 +37,7 @@ class GoJsonTest {
         assertEquals(22, check(OWN));
     }
 
+    @NeedsRecordings
     @Test
     void everyRecordedKindComesBack() throws IOException {
         assertEquals(189, check(Recordings.require("golden")));

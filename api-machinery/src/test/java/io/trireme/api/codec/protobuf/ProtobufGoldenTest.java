@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 import io.trireme.api.codec.Json;
 
@@ -30,6 +31,7 @@ class ProtobufGoldenTest {
         assertEquals(22, check(OWN));
     }
 
+    @NeedsRecordings
     @Test
     void everyRecordedKindGoesBothWays() throws IOException {
         assertEquals(189, check(Recordings.require("golden")));

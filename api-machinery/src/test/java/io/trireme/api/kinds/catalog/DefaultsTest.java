@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.GroupVersion;
 import io.trireme.api.GroupVersionKind;
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Transcript;
 import io.trireme.api.Transcript.Exchange;
 import io.trireme.api.kinds.core.NodeAdmissionDefaults;
@@ -54,6 +55,7 @@ class DefaultsTest {
         return object;
     }
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> createdAsByKubernetes() throws IOException {
         var served =

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.GroupVersion;
 import io.trireme.api.GroupVersionKind;
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 import io.trireme.api.Transcript;
 import io.trireme.api.codec.YamlTrees;
@@ -34,6 +35,7 @@ class RecordedObjectsTest {
     private final List<String> refused = new ArrayList<>();
     private int count;
 
+    @NeedsRecordings
     @Test
     void whatKubernetesTookIsTaken() throws IOException {
         for (var file : files("transcripts")) {

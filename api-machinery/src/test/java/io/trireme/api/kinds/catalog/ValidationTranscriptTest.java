@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trireme.api.GroupVersion;
 import io.trireme.api.GroupVersionKind;
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Transcript;
 import io.trireme.api.Transcript.Exchange;
 import io.trireme.api.kinds.pod.PodAdmissionDefaults;
@@ -48,6 +49,7 @@ class ValidationTranscriptTest {
     /** Objects as the real server stored them, by path. */
     private final Map<String, ObjectNode> stored = new HashMap<>();
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> causesAreThoseOfKubernetes() throws IOException {
         var tests = new ArrayList<DynamicTest>();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.GroupVersionKind;
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.RecordedExchanges;
 import io.trireme.api.RecordedExchanges.Exchange;
 import io.trireme.api.codec.BodyFormat;
@@ -63,6 +64,7 @@ class CustomTranscriptTest {
 
     private final Map<String, ObjectNode> stored = new HashMap<>();
 
+    @NeedsRecordings
     @TestFactory
     Stream<DynamicTest> answersAreThoseOfKubernetes() {
         var tests = new ArrayList<DynamicTest>();

@@ -3,6 +3,7 @@ package io.trireme.api.schema.tables;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.trireme.api.NeedsRecordings;
 import io.trireme.api.Recordings;
 import io.trireme.api.schema.Schema;
 import io.trireme.api.schema.SchemaCatalog;
@@ -17,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 
 class SchemaTablesTest {
-    /** Reads recorded answers beside the project; passed over where they are not there. */
+    @NeedsRecordings
     @Test
     void tablesAreWhatTheGeneratorMakes() throws IOException {
         Path recorded = Recordings.require("openapi");
