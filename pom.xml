@@ -43,6 +43,8 @@
     <google-java-format.version>1.37.0</google-java-format.version>
     <!-- JVMs that a module's integration tests run in, side by side; those that mostly wait have more. -->
     <it.forks>1</it.forks>
+    <!-- The optimizing compiler (4) takes almost half of the unit tests' CPU time. Only long runs repay it. -->
+    <test.jit.level>1</test.jit.level>
     <!-- The last: keys in memory need no 10,000 rounds of encryption; as in the script trireme. -->
     <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UseSerialGC -Dkeystore.pkcs12.keyPbeIterationCount=1 ${test.hang.args}</test.jvm.args>
     <!-- A clean-up that hangs is interrupted, and every timeout prints all threads. -->
@@ -205,7 +207,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.args} -Xmx1g</argLine>
+            <argLine>${test.jvm.args} -Xmx1g -XX:TieredStopAtLevel=${test.jit.level}</argLine>
             <systemPropertyVariables>
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/build/logback-test.xml</logback.configurationFile>
             </systemPropertyVariables>

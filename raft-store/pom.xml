@@ -67,6 +67,7 @@
       <properties>
         <simulation.seeds>1000000</simulation.seeds>
         <simulation.first>1</simulation.first>
+        <test.jit.level>4</test.jit.level>
       </properties>
       <build>
         <plugins>

@@ -124,8 +124,16 @@ class ArchitectureTest {
                     .resideOutsideOfPackage("io.trireme.api.cel")
                     .should()
                     .dependOnClassesThat()
-                    .resideInAnyPackage(
-                            "dev.cel..", "com.google.common..", "com.google.protobuf..");
+                    .resideInAnyPackage("dev.cel..", "com.google.protobuf..");
+
+    @ArchTest
+    static final ArchRule guavaIsForCelAndCaches =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages("io.trireme.api.cel", "io.trireme.api.cache")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("com.google.common..");
 
     /** So that what declares and serves custom resources may ask it. */
     @ArchTest

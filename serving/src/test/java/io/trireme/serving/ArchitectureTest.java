@@ -23,6 +23,8 @@ final class ArchitectureTest {
                     .onlyDependOnClassesThat()
                     .resideInAnyPackage(
                             "java..",
+                            "io.trireme.api.cache",
+                            "io.trireme.api.io",
                             "javax..",
                             "io.netty..",
                             "org.slf4j..",
