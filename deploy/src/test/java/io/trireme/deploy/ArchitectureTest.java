@@ -26,11 +26,11 @@ final class ArchitectureTest {
                     .layer("commands")
                     .definedBy(packages("command|manual|training|balancer"))
                     .layer("installer")
-                    .definedBy(packages("install"))
+                    .definedBy("io.trireme.deploy.install..")
                     .layer("local clusters")
                     .definedBy(packages("cluster|localnodes"))
                     .layer("wiring")
-                    .definedBy(packages("server"))
+                    .definedBy("io.trireme.deploy.server..")
                     .layer("features")
                     .definedBy(
                             packages(
