@@ -27,5 +27,8 @@ final class ArchitectureTest {
                                             "io.trireme.controllers..",
                                             "io.trireme.scheduler..",
                                             "io.trireme.node..")
-                                    .and(resideOutsideOfPackage("io.trireme.node.kubelet.csi.v1")));
+                                    .and(resideOutsideOfPackage("io.trireme.node.kubelet.csi.v1"))
+                                    .and(
+                                            resideOutsideOfPackage(
+                                                    "io.trireme.node.kubelet.plugin.v1")));
 }

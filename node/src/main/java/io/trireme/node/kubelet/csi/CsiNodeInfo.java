@@ -15,6 +15,7 @@ import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.node.NodeContext;
+import io.trireme.node.kubelet.plugin.RegistrationException;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 

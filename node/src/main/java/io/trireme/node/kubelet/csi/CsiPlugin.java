@@ -3,6 +3,8 @@ package io.trireme.node.kubelet.csi;
 import io.trireme.node.kubelet.csi.v1.Csi;
 import io.trireme.node.kubelet.csi.v1.Csi.NodeServiceCapability.RPC;
 import io.trireme.node.kubelet.csi.v1.NodeGrpc;
+import io.trireme.node.kubelet.plugin.PluginException;
+import io.trireme.node.kubelet.plugin.PluginSocket;
 
 import java.time.Duration;
 import java.util.Set;
@@ -42,7 +44,7 @@ public record CsiPlugin(
     }
 
     /**
-     * @throws CsiException if the call fails or takes more than two minutes
+     * @throws PluginException if the call fails or takes more than two minutes
      */
     public <T> T call(Function<NodeGrpc.NodeBlockingStub, T> method) throws InterruptedException {
         return socket.call(NodeGrpc::newBlockingStub, TIMEOUT, method);

@@ -149,6 +149,7 @@ public record AdmissionPlan(Node node, Amounts allocatable, List<Pod> others) {
             // Kubernetes leaves an extended resource that the node does not list to others.
             boolean foreign = name.contains("/") && !allocatable.byName().containsKey(name);
             if (!foreign
+                    && !ExtendedResources.isFromClaim(pod, name)
                     && request.getValue() > 0
                     && request.getValue() > allocatable.amount(name) - used.amount(name)) {
                 return Optional.of(

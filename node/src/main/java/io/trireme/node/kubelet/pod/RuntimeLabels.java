@@ -3,6 +3,7 @@ package io.trireme.node.kubelet.pod;
 import io.fabric8.kubernetes.api.model.Pod;
 
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The labels and annotations on sandboxes and containers. They are the kubelet's only record, so a
@@ -34,6 +35,12 @@ public final class RuntimeLabels {
     public static final String SIDECAR = "trireme.io/sidecar";
 
     private RuntimeLabels() {}
+
+    /** Whether only the kubelet may set this annotation. */
+    public static boolean isReserved(String key) {
+        return Stream.of("trireme.io/", "io.kubernetes.pod.", "io.kubernetes.container.")
+                .anyMatch(key::startsWith);
+    }
 
     /** The labels that identify a pod. */
     public static Map<String, String> of(Pod pod) {

@@ -23,9 +23,6 @@ public final class UnsupportedFields {
                 && !runtime.supplementalGroupsPolicy()) {
             fields.add("spec.securityContext.supplementalGroupsPolicy (needs containerd 2.0)");
         }
-        if (!spec.getResourceClaims().isEmpty()) {
-            fields.add("spec.resourceClaims");
-        }
         for (var volume : spec.getVolumes()) {
             if (volume.getImage() != null && !runtime.imageVolumes()) {
                 fields.add("spec.volumes{" + volume.getName() + "}.image (needs containerd 2.1)");

@@ -8,4 +8,9 @@ import io.trireme.node.kubelet.pod.RuntimeFeatures;
  * @param systemdCgroups whether it expects systemd slices as cgroup parents
  */
 public record RuntimeInfo(
-        String name, String version, boolean systemdCgroups, RuntimeFeatures features) {}
+        String name, String version, boolean systemdCgroups, RuntimeFeatures features) {
+    /** CRI has no flag for CDI devices, and a runtime without them ignores the field. */
+    public boolean supportsCdi() {
+        return !name.equals("containerd") || !version.matches("v?1\\.[0-6]\\..*");
+    }
+}

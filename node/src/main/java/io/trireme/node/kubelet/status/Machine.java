@@ -84,7 +84,7 @@ public record Machine(Map<String, Quantity> capacity, NodeSystemInfo info) {
     }
 
     /** In the form that the API server stores, so that an unchanged status compares equal. */
-    private static Quantity quantity(String text) {
+    public static Quantity quantity(String text) {
         return new Quantity(io.trireme.api.quantity.Quantity.canonical(text));
     }
 

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -69,6 +70,7 @@ public final class NodeStatusReporter implements AutoCloseable {
     /** Empty until the node is registered. */
     private volatile String nodeUid = "";
 
+    private Consumer<NodeStatus> devices = _ -> {};
     private Deadline nextReport = Deadline.now();
 
     public NodeStatusReporter(
@@ -92,6 +94,11 @@ public final class NodeStatusReporter implements AutoCloseable {
                         machine,
                         allocatable);
         this.lease = new NodeLease(context.client(), context.nodeName(), context.clock());
+    }
+
+    /** Sets the source of the devices in each status. Call it before {@link #start}. */
+    public void advertiseDevices(Consumer<NodeStatus> devices) {
+        this.devices = devices;
     }
 
     public void start() {
@@ -164,6 +171,7 @@ public final class NodeStatusReporter implements AutoCloseable {
         }
         String now = context.clock().instant().truncatedTo(ChronoUnit.SECONDS).toString();
         NodeStatus status = plan.status(stored, health, state.get(), findImages(health), now);
+        devices.accept(status);
         if (status.equals(stored) && !nextReport.passed()) {
             return;
         }

@@ -2,10 +2,10 @@ package io.trireme.node.kubelet.volume;
 
 import io.fabric8.kubernetes.api.model.storage.CSIDriver;
 import io.fabric8.kubernetes.api.model.storage.CSIDriverSpec;
-import io.trireme.node.kubelet.csi.CsiException;
 import io.trireme.node.kubelet.csi.CsiPlugin;
 import io.trireme.node.kubelet.csi.v1.Csi;
 import io.trireme.node.kubelet.csi.v1.Csi.NodeServiceCapability.RPC;
+import io.trireme.node.kubelet.plugin.PluginException;
 import io.trireme.node.kubelet.stats.FsStats;
 
 import java.io.IOException;
@@ -116,7 +116,7 @@ final class CsiMounter implements Mounter {
         }
         try {
             var _ = plugin.call(node -> node.nodeStageVolume(request.build()));
-        } catch (CsiException e) {
+        } catch (PluginException e) {
             throw new VolumeException("NodeStageVolume failed: " + e.getMessage(), e);
         }
     }

@@ -2,12 +2,12 @@ package io.trireme.node.kubelet.volume;
 
 import io.grpc.Status;
 import io.trireme.api.volume.CsiVolumeId;
-import io.trireme.node.kubelet.csi.CsiException;
 import io.trireme.node.kubelet.csi.CsiPlugin;
 import io.trireme.node.kubelet.csi.CsiPlugins;
 import io.trireme.node.kubelet.csi.v1.Csi;
 import io.trireme.node.kubelet.csi.v1.Csi.NodeServiceCapability.RPC;
 import io.trireme.node.kubelet.csi.v1.NodeGrpc;
+import io.trireme.node.kubelet.plugin.PluginException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -137,7 +137,7 @@ final class CsiVolumes {
             remember(podUid, record);
             try {
                 locked(record.id(), () -> release(podUid, record));
-            } catch (IOException | CsiException | VolumeException e) {
+            } catch (IOException | PluginException | VolumeException e) {
                 failures.add(
                         "UnmountVolume.TearDown failed for volume \"%s\" : %s"
                                 .formatted(record.name(), e.getMessage()));
@@ -186,7 +186,7 @@ final class CsiVolumes {
             throws IOException, InterruptedException {
         try {
             var _ = plugin.call(call);
-        } catch (CsiException e) {
+        } catch (PluginException e) {
             if (e.code() != Status.Code.NOT_FOUND) {
                 throw e;
             }

@@ -9,7 +9,7 @@ import io.grpc.Status;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.events.EventRecorder;
-import io.trireme.node.kubelet.csi.CsiException;
+import io.trireme.node.kubelet.plugin.PluginException;
 
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
@@ -54,7 +54,7 @@ record NodeExpansion(PodVolume use, BoundClaim bound) {
         PersistentVolumeClaimStatus status = claim.getStatus();
         try {
             expander.expandTo(size.getNumericalAmount().longValue());
-        } catch (CsiException e) {
+        } catch (PluginException e) {
             markFailed(status, e);
             var _ = claims.updateStatus(claim);
             String message = message("failed") + " : " + e.getMessage();
@@ -82,7 +82,7 @@ record NodeExpansion(PodVolume use, BoundClaim bound) {
         };
     }
 
-    private void markFailed(PersistentVolumeClaimStatus status, CsiException failure) {
+    private void markFailed(PersistentVolumeClaimStatus status, PluginException failure) {
         if (INFEASIBLE.contains(failure.code())) {
             status.getAllocatedResourceStatuses().put(STORAGE, "NodeResizeInfeasible");
         }

@@ -10,6 +10,7 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.csi.CsiPlugins;
+import io.trireme.node.kubelet.plugin.PluginRegistry;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,9 +38,7 @@ final class NodeStorage implements AutoCloseable {
                         .informer(
                                 Node.class,
                                 InformerOptions.fields("metadata.name=" + context.nodeName()));
-        this.plugins =
-                new CsiPlugins(
-                        root.own().resolve("plugins_registry"), context, node, driverRegistered);
+        this.plugins = new CsiPlugins(context, node, driverRegistered);
         this.csiVolumes = new CsiVolumes(root, plugins, this::inUseChanged);
         this.attachments = new Attachments(context, node, csiVolumes::inUse);
     }
@@ -48,7 +47,7 @@ final class NodeStorage implements AutoCloseable {
         attachments.inUseChanged();
     }
 
-    void start(Set<String> podsOnDisk) {
+    void start(Set<String> podsOnDisk, PluginRegistry registry) {
         podsOnDisk.forEach(csiVolumes::restore);
         try {
             // The manifests of drivers mount these with the hostPath type Directory.
@@ -59,6 +58,7 @@ final class NodeStorage implements AutoCloseable {
         } catch (IOException e) {
             throw new VolumeException("cannot create the kubelet's directories: " + e, e);
         }
+        registry.addHandler("CSIPlugin", plugins);
         plugins.start();
         attachments.start();
     }

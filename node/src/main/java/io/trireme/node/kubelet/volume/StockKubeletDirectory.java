@@ -7,6 +7,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /**
  * The path {@code /var/lib/kubelet}, which the manifests of CSI drivers hard-code. It becomes a
@@ -34,7 +35,9 @@ record StockKubeletDirectory(Path stock, Path own) {
 
     /** Whether the host path is a registration directory that this kubelet does not scan. */
     boolean isForeignRegistry(String hostPath) throws IOException {
-        return (hostPath + "/").startsWith(stock + "/plugins_registry/") && !isLinked();
+        return Stream.of("/plugins_registry/", "/device-plugins/")
+                        .anyMatch(registry -> (hostPath + "/").startsWith(stock + registry))
+                && !isLinked();
     }
 
     private boolean isBelow(String hostPath) {

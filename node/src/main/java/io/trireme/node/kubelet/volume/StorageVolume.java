@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.retry.Backoff;
-import io.trireme.node.kubelet.csi.CsiException;
+import io.trireme.node.kubelet.plugin.PluginException;
 import io.trireme.node.kubelet.pod.PodContainer;
 import io.trireme.node.kubelet.stats.FsStats;
 import io.trireme.node.task.Tasks;
@@ -166,7 +166,7 @@ final class StorageVolume {
         String problem =
                 switch (failure) {
                     case VolumeException _,
-                            CsiException _,
+                            PluginException _,
                             SystemCallException _,
                             ApiClientException _,
                             ApiUnreachableException _ ->

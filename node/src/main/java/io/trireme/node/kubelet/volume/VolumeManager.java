@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.plugin.PluginRegistry;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
 import io.trireme.node.kubelet.stats.VolumeStats;
 import io.trireme.node.task.Tasks;
@@ -79,9 +80,9 @@ public final class VolumeManager implements AutoCloseable {
      *
      * @param mounted receives a pod's UID when one of its storage volumes is ready; must not block
      */
-    public void start(Consumer<String> mounted) {
+    public void start(PluginRegistry registry, Consumer<String> mounted) {
         this.mounted = mounted;
-        storage.start(podsOnDisk());
+        storage.start(podsOnDisk(), registry);
     }
 
     /**

@@ -114,6 +114,7 @@ final class ContainerStarter {
                                         RuntimeLabels.ROUND, String.valueOf(situation.round()))
                                 .build();
             }
+            config = parts.devices().configure(pod, config);
             String id = parts.runtime().createContainer(sandbox.id(), config, sandboxConfig);
             parts.events(container).normal(pod, "Created", "Container created");
             return resume(situation, container, id);

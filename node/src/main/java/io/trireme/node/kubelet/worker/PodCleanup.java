@@ -67,6 +67,7 @@ final class PodCleanup {
         if (!released) {
             parts.references().release(uid);
             removeCanceledStarts(situation);
+            parts.devices().release(pod);
             tearDownVolumes(pod);
             parts.cgroups().remove(uid);
             released = true;

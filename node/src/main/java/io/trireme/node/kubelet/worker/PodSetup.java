@@ -23,7 +23,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The things that one pod needs before its containers: volumes, a cgroup and a sandbox. */
+/**
+ * The things that one pod needs before its containers: volumes, devices, a cgroup and a sandbox.
+ */
 final class PodSetup {
     private static final Duration RETRY_MAX = Duration.ofSeconds(15);
 
@@ -59,6 +61,11 @@ final class PodSetup {
         volumesReady = false;
         refreshVolumes(pod);
         if (!volumesReady) {
+            return;
+        }
+        obstacle = parts.devices().prepare(pod, parts.monitor().health().info().orElseThrow());
+        if (obstacle.isPresent()) {
+            fail(pod, obstacle.get());
             return;
         }
         if (attempt > 0) {

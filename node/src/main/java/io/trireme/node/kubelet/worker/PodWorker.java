@@ -11,6 +11,7 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.retry.Backoff;
 import io.trireme.node.cri.CriException;
+import io.trireme.node.kubelet.plugin.DeviceException;
 import io.trireme.node.kubelet.pod.AdmissionPlan;
 import io.trireme.node.kubelet.pod.PodAction;
 import io.trireme.node.kubelet.pod.PodPlan;
@@ -185,6 +186,7 @@ final class PodWorker {
                 e instanceof CriException
                         || e instanceof IOException
                         || e instanceof VolumeException
+                        || e instanceof DeviceException
                         || e instanceof ApiUnreachableException
                         || e instanceof ApiClientException;
         log.atWarn()
@@ -223,7 +225,12 @@ final class PodWorker {
         var situation = new PodSituation(pod, runtime, actions.progress(probers.states(), failure));
         sandboxId = situation.findSandbox().map(SandboxInstance::id);
         parts.network().update(desired, podNetworkAddresses(situation), this::wake);
-        report(situation, info.get(), resizePending, gone);
+        // Withhold the terminal phase while claims are prepared: it lets them be deallocated.
+        boolean unpreparing = situation.terminated() && parts.devices().holdsClaims(pod);
+        report(situation, info.get(), resizePending, !gone && !unpreparing);
+        if (unpreparing) {
+            wake();
+        }
         observed = true;
         if (situation.terminated()) {
             tasks.cancel();
@@ -286,7 +293,7 @@ final class PodWorker {
             PodSituation situation,
             RuntimeInfo info,
             Optional<Problem> resizePending,
-            boolean gone) {
+            boolean publish) {
         var context = parts.context();
         PodStatus previous = status;
         boolean wasPending = !"Running".equals(status.getPhase());
@@ -299,7 +306,7 @@ final class PodWorker {
                     .timer("kubelet_pod_start_duration_seconds")
                     .update(startedAt.elapsed());
         }
-        if (!gone) {
+        if (publish) {
             parts.statusWriter().publish(situation.pod(), status);
         }
     }

@@ -15,14 +15,17 @@ import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.kubelet.config.ContainerConfigs;
+import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
 import io.trireme.node.kubelet.image.ImagePuller;
+import io.trireme.node.kubelet.plugin.PluginRegistry;
 import io.trireme.node.kubelet.pod.PodControl;
 import io.trireme.node.kubelet.probe.Checks;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
 import io.trireme.node.kubelet.runtime.OrphanPods;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
 import io.trireme.node.kubelet.stats.PodDirectories;
+import io.trireme.node.kubelet.status.NodeStatusReporter;
 import io.trireme.node.kubelet.volume.VolumeManager;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Tasks;
@@ -46,6 +49,8 @@ public final class PodWorkers implements AutoCloseable {
     private final Informer<Pod> pods;
     private final WorkerParts parts;
     private final StaticPods staticPods;
+    private final PluginRegistry plugins;
+    private final NodeStatusReporter reporter;
     private final Map<String, PodWorker> byUid = new ConcurrentHashMap<>();
     private final Tasks tasks = new Tasks();
     private final Wakeup sweep = new Wakeup();
@@ -69,6 +74,8 @@ public final class PodWorkers implements AutoCloseable {
                         context, uid -> find(uid).ifPresent(PodWorker::inputChanged));
         Map<String, Quantity> allocatable = node.allocatable();
         Path root = config.rootDirectory();
+        this.plugins = new PluginRegistry(root, context.eventLoops());
+        this.reporter = node.reporter();
         this.parts =
                 new WorkerParts(
                         config,
@@ -78,6 +85,11 @@ public final class PodWorkers implements AutoCloseable {
                         new PodAdmission(context, node, pods, this::allPods, this::control),
                         references,
                         new VolumeManager(root.resolve("pods"), context, references, allocatable),
+                        new DeviceManager(
+                                root,
+                                context,
+                                DeviceManager.Timeouts.DEFAULT,
+                                this::devicesChanged),
                         new ContainerEnvironment(context, references, allocatable),
                         new ContainerConfigs(
                                 root.resolve("seccomp"), node.capacity().amount(Amounts.MEMORY)),
@@ -97,10 +109,24 @@ public final class PodWorkers implements AutoCloseable {
 
     public void start() {
         parts.statusWriter().start();
-        parts.volumes().start(uid -> find(uid).ifPresent(PodWorker::inputChanged));
+        parts.volumes().start(plugins, uid -> find(uid).ifPresent(PodWorker::inputChanged));
+        parts.devices().start(plugins, parts.volumes().podsOnDisk(), this::findListedPods);
+        reporter.advertiseDevices(parts.devices()::advertise);
+        plugins.start();
         pods.addHandler(new PodHandler());
         sweeper.start();
         staticPods.start(tasks);
+    }
+
+    private Optional<List<Pod>> findListedPods() {
+        return pods.hasSynced() ? Optional.of(pods()) : Optional.empty();
+    }
+
+    private void devicesChanged() {
+        reporter.wake();
+        all().stream()
+                .filter(worker -> parts.devices().isNeededBy(worker.pod()))
+                .forEach(PodWorker::inputChanged);
     }
 
     public PodControl control() {
@@ -253,6 +279,8 @@ public final class PodWorkers implements AutoCloseable {
         tasks.close();
         parts.statusWriter().close();
         parts.references().close();
+        plugins.close();
+        parts.devices().close();
         parts.volumes().close();
     }
 }

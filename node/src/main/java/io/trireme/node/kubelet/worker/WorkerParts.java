@@ -6,6 +6,7 @@ import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.kubelet.config.ContainerConfigs;
+import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
 import io.trireme.node.kubelet.image.ImagePuller;
 import io.trireme.node.kubelet.pod.PodContainer;
@@ -24,6 +25,7 @@ record WorkerParts(
         PodAdmission admission,
         ReferencedObjects references,
         VolumeManager volumes,
+        DeviceManager devices,
         ContainerEnvironment environment,
         ContainerConfigs containerConfigs,
         PodCgroups cgroups,

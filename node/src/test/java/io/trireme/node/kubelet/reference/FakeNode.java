@@ -7,6 +7,8 @@ import com.codahale.metrics.MetricRegistry;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
@@ -70,7 +73,7 @@ public final class FakeNode implements AutoCloseable {
                         client.through(transport),
                         informers,
                         recorder,
-                        null,
+                        new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()),
                         now::get,
                         new Random(1),
                         metrics);
@@ -120,5 +123,6 @@ public final class FakeNode implements AutoCloseable {
         objects.close();
         context.informers().close();
         server.close();
+        var _ = context.eventLoops().shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 }

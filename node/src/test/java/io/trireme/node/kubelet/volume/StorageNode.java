@@ -10,9 +10,8 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.trireme.node.NodeContext;
+import io.trireme.node.kubelet.plugin.PluginRegistry;
 import io.trireme.node.kubelet.reference.FakeNode;
 
 import org.awaitility.core.ConditionFactory;
@@ -25,7 +24,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** A node with real mounts on a fake API server. JSON is written with backticks for quotes. */
 final class StorageNode implements AutoCloseable {
@@ -40,23 +38,13 @@ final class StorageNode implements AutoCloseable {
     final Path stock;
 
     VolumeManager volumes;
+    private PluginRegistry plugins;
 
     StorageNode(Path root) {
         api =
                 new FakeNode(
                         next -> new TokenIssuer(next, () -> Instant.ofEpochSecond(1_000_000_000)));
-        NodeContext fake = api.context;
-        context =
-                new NodeContext(
-                        fake.nodeName(),
-                        fake.nodeAddress(),
-                        fake.client(),
-                        fake.informers(),
-                        fake.events(),
-                        new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()),
-                        fake.clock(),
-                        fake.random(),
-                        fake.metrics());
+        context = api.context;
         kubelet = root.resolve("my kubelet");
         stock = root.resolve("stock");
         add(
@@ -91,10 +79,13 @@ final class StorageNode implements AutoCloseable {
                         FakeNode.ALLOCATABLE,
                         stock,
                         Duration.ofMillis(100));
-        volumes.start(_ -> {});
+        plugins = new PluginRegistry(kubelet, context.eventLoops());
+        volumes.start(plugins, _ -> {});
+        plugins.start();
     }
 
     void restartAgent() {
+        plugins.close();
         volumes.close();
         startAgent();
     }
@@ -168,8 +159,8 @@ final class StorageNode implements AutoCloseable {
 
     @Override
     public void close() {
+        plugins.close();
         volumes.close();
         api.close();
-        var _ = context.eventLoops().shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 }

@@ -11,8 +11,8 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.trireme.node.kubelet.csi.v1.Csi;
 import io.trireme.node.kubelet.csi.v1.Csi.NodeServiceCapability.RPC;
 import io.trireme.node.kubelet.csi.v1.NodeGrpc;
-import io.trireme.node.kubelet.csi.v1.PluginRegistration;
-import io.trireme.node.kubelet.csi.v1.RegistrationGrpc;
+import io.trireme.node.kubelet.plugin.v1.PluginRegistration;
+import io.trireme.node.kubelet.plugin.v1.RegistrationGrpc;
 import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
 

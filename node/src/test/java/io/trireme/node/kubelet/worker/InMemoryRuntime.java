@@ -24,6 +24,8 @@ final class InMemoryRuntime {
      */
     final List<String> calls = new CopyOnWriteArrayList<>();
 
+    final List<Cri.ContainerConfig> created = new CopyOnWriteArrayList<>();
+
     private final Map<String, Cri.PodSandbox.Builder> sandboxes = new TreeMap<>();
     private final Map<String, Cri.ContainerStatus.Builder> containers = new TreeMap<>();
     private final Map<String, String> sandboxOfContainer = new HashMap<>();
@@ -195,6 +197,7 @@ final class InMemoryRuntime {
     private String create(String sandboxId, Cri.ContainerConfig config) {
         String id = "c" + ++count;
         sandboxOfContainer.put(id, sandboxId);
+        created.add(config);
         containers.put(
                 id,
                 Cri.ContainerStatus.newBuilder()

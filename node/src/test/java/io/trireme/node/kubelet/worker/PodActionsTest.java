@@ -17,6 +17,7 @@ import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.kubelet.config.ContainerConfigs;
+import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
 import io.trireme.node.kubelet.image.ImagePuller;
 import io.trireme.node.kubelet.pod.ContainerInstance;
@@ -94,6 +95,7 @@ final class PodActionsTest {
                         node.objects,
                         new VolumeManager(
                                 root.resolve("pods"), context, node.objects, FakeNode.ALLOCATABLE),
+                        new DeviceManager(root, context, DeviceManager.Timeouts.DEFAULT, () -> {}),
                         new ContainerEnvironment(context, node.objects, FakeNode.ALLOCATABLE),
                         new ContainerConfigs(root, 1 << 30),
                         new PodCgroups(

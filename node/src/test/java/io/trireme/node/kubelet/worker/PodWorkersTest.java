@@ -17,6 +17,8 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.KubeletPolicy;
+import io.trireme.node.kubelet.device.TestDevicePlugin;
+import io.trireme.node.kubelet.device.TestDraDriver;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.NodeState;
@@ -418,6 +420,47 @@ final class PodWorkersTest {
                         .getReason());
         assertEquals(
                 List.of("start web-n1/a", "stop web-n1/a 10s", "start web-n1/a"), runtime.calls);
+    }
+
+    @Test
+    void podGetsItsDevicesAndEndsOnlyWhenItsClaimIsUnprepared() throws Exception {
+        start();
+        var loops = node.context.eventLoops();
+        try (var plugin = new TestDevicePlugin(root, loops, "test.io/nic", "a", "b!");
+                var driver = new TestDraDriver(root, loops, "test.io")) {
+            plugin.register();
+            await().until(
+                            () ->
+                                    awaitCondition("Ready", "True")
+                                            .getAllocatable()
+                                            .get("test.io/nic"),
+                            new Quantity("1")::equals);
+            Pod pod =
+                    node.server.add(
+                            FakeNode.parse(
+                                    Pod.class,
+                                    """
+                                    {`metadata`:{`namespace`:`ns`,`name`:`web`},`status`:{`phase`:`Pending`},
+                                     `spec`:{`nodeName`:`n1`,`resourceClaims`:[{`name`:`r`,`resourceClaimName`:`c`}],
+                                      `containers`:[{`name`:`a`,`image`:`app:1`,`resources`:{
+                                       `limits`:{`test.io/nic`:`1`},`claims`:[{`name`:`r`}]}}]}}"""));
+            node.server.add(TestDraDriver.claim("c", "gpu0", pod.getMetadata().getUid()));
+            awaitPod("web", PodStates::ready);
+            assertEquals("/dev/a", runtime.created.getFirst().getDevices(0).getHostPath());
+            assertEquals("test.io/gpu=a", runtime.created.getFirst().getCdiDevices(0).getName());
+
+            driver.error = "busy";
+            assertTrue(
+                    workers.control()
+                            .terminate(pod, Termination.forShutdown(Duration.ofSeconds(1))));
+            String event =
+                    "Warning FailedUnprepareDynamicResources: DRA driver test.io, ResourceClaim c: NodeUnprepareResources failed: busy";
+            await().until(() -> node.events.contains(event));
+            assertEquals("Running", workers.pods().getFirst().getStatus().getPhase());
+            driver.error = "";
+            awaitPod("web", PodStates::finished);
+            assertEquals(List.of(), files("pods"));
+        }
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.trireme.node.kubelet.csi;
+package io.trireme.node.kubelet.plugin;
 
 import static java.util.Objects.requireNonNullElse;
 
@@ -9,12 +9,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A failed call to a plugin. The message has the form of Go's gRPC errors. */
-public final class CsiException extends RuntimeException {
+public final class PluginException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final Status.Code code;
 
-    CsiException(Status status) {
+    PluginException(Status status) {
         super("rpc error: code = " + camelCase(status.getCode()) + " desc = " + describe(status));
         this.code = status.getCode();
     }

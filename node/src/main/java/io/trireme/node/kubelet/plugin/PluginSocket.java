@@ -1,4 +1,4 @@
-package io.trireme.node.kubelet.csi;
+package io.trireme.node.kubelet.plugin;
 
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -8,7 +8,10 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Function;
@@ -16,21 +19,37 @@ import java.util.function.Function;
 /** A plugin's Unix socket. Each call connects, so a restarted plugin is reached at once. */
 public record PluginSocket(Path path, EventLoopGroup eventLoops) {
     /**
-     * @throws CsiException if the call fails or times out
+     * @throws PluginException if the call fails or times out
      */
-    <S extends AbstractBlockingStub<S>, T> T call(
+    public <S extends AbstractBlockingStub<S>, T> T call(
             Function<io.grpc.Channel, S> service, Duration timeout, Function<S, T> method)
+            throws InterruptedException {
+        return stream(channel -> service.apply(channel).withDeadlineAfter(timeout), method);
+    }
+
+    /** A call without a deadline. An interrupt cancels it. */
+    public <S, T> T stream(Function<io.grpc.Channel, S> service, Function<S, T> method)
             throws InterruptedException {
         ManagedChannel channel = connect();
         try {
-            return method.apply(service.apply(channel).withDeadlineAfter(timeout));
+            return method.apply(service.apply(channel));
         } catch (StatusRuntimeException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException("interrupted in a call to " + path);
             }
-            throw new CsiException(e.getStatus());
+            throw new PluginException(e.getStatus());
         } finally {
             channel.shutdownNow();
+        }
+    }
+
+    /** Whether a process listens. A plugin that was killed leaves its socket file behind. */
+    public boolean isListening() {
+        try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            channel.configureBlocking(false);
+            return channel.connect(UnixDomainSocketAddress.of(path));
+        } catch (IOException _) {
+            return false;
         }
     }
 
