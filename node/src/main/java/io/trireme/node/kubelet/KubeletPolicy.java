@@ -4,6 +4,7 @@ import io.trireme.api.pod.Amounts;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
 import io.trireme.node.kubelet.eviction.Signal;
 import io.trireme.node.kubelet.image.ImageGcConfig;
+import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.Sysctls;
 import io.trireme.node.kubelet.shutdown.ShutdownConfig;
 
@@ -29,7 +30,9 @@ public record KubeletPolicy(
     public Amounts unallocatable(Amounts capacity) {
         var margins = new TreeMap<String, Long>();
         margins.put(
-                Amounts.MEMORY, eviction.hardLevel(Signal.MEMORY, capacity.amount(Amounts.MEMORY)));
+                Amounts.MEMORY,
+                eviction.hardLevel(Signal.MEMORY, capacity.amount(Amounts.MEMORY))
+                        + HugePages.in(capacity).bytes(capacity));
         margins.put(
                 "ephemeral-storage",
                 eviction.hardLevel(Signal.NODE_FS, capacity.amount("ephemeral-storage")));

@@ -1,5 +1,6 @@
 package io.trireme.node.kubelet.cgroup;
 
+import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.pod.ResourceLimits;
 
 import java.io.IOException;
@@ -38,6 +39,33 @@ final class CgroupFileSystem {
             Path directory = Files.createDirectories(mount.resolve("memory").resolve(cgroup));
             write(directory, "memory.limit_in_bytes", memory == 0 ? -1 : memory);
         }
+    }
+
+    /** Returns false if the {@code hugetlb} controller is not available. */
+    boolean limitHugePages(Path cgroup, List<Cri.HugepageLimit> limits) throws IOException {
+        Path hierarchy = unified ? mount : mount.resolve("hugetlb");
+        if (unified
+                ? !Files.readString(mount.resolve("cgroup.controllers")).contains("hugetlb")
+                : Files.notExists(hierarchy)) {
+            return false;
+        }
+        Path directory = hierarchy;
+        for (Path name : cgroup) {
+            if (unified) {
+                write(directory, "cgroup.subtree_control", "+hugetlb");
+            }
+            directory = Files.createDirectories(directory.resolve(name));
+        }
+        String suffix = unified ? ".max" : ".limit_in_bytes";
+        for (var limit : limits) {
+            String prefix = "hugetlb." + limit.getPageSize();
+            write(directory, prefix + suffix, limit.getLimit());
+            // Limit reservations too (Linux 5.7): mmap then fails, instead of a later SIGBUS.
+            if (Files.exists(directory.resolve(prefix + ".rsvd" + suffix))) {
+                write(directory, prefix + ".rsvd" + suffix, limit.getLimit());
+            }
+        }
+        return true;
     }
 
     /** Removes a cgroup and its children from every hierarchy. It fails while a process is left. */

@@ -3,6 +3,7 @@ package io.trireme.node.kubelet.cgroup;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.pod.Amounts;
 import io.trireme.api.pod.PodResources;
+import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.pod.ResourceLimits;
 
 import java.io.IOException;
@@ -56,6 +57,13 @@ public final class PodCgroups {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Call it only while nothing of the pod runs. Returns whether the limits are enforced. */
+    public boolean limitHugePages(Pod pod, List<Cri.HugepageLimit> limits) throws IOException {
+        return limits.isEmpty()
+                || files.limitHugePages(
+                        path(CgroupName.ofClass(pod).pod(pod.getMetadata().getUid())), limits);
     }
 
     public void remove(String podUid) throws IOException {

@@ -67,7 +67,7 @@ public record ResourceLimits(long cpuShares, long cpuQuotaMicros, long memoryByt
         return limited ? PodResources.limits(pod).amount(resource) : 0;
     }
 
-    private static Amounts podLevelLimits(Pod pod) {
+    static Amounts podLevelLimits(Pod pod) {
         var resources = pod.getSpec().getResources();
         return resources == null ? Amounts.NONE : Amounts.of(resources.getLimits());
     }

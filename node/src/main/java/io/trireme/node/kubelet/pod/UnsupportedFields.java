@@ -2,7 +2,6 @@ package io.trireme.node.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.ResourceRequirements;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -42,15 +41,6 @@ public final class UnsupportedFields {
     /** The fields that have no effect. The pod runs without them. */
     public static List<String> ignored(Pod pod) {
         var fields = new ArrayList<String>();
-        if (pod.getSpec().getResources() != null) {
-            fields.addAll(unenforcedLimits("spec", pod.getSpec().getResources()));
-        }
-        for (var container : PodContainer.of(pod)) {
-            fields.addAll(
-                    unenforcedLimits(
-                            container.fieldPath(), ResourceLimits.requirements(container.spec())));
-        }
-
         for (String key :
                 List.of("kubernetes.io/ingress-bandwidth", "kubernetes.io/egress-bandwidth")) {
             if (pod.getMetadata().getAnnotations().containsKey(key)) {
@@ -58,12 +48,5 @@ public final class UnsupportedFields {
             }
         }
         return fields;
-    }
-
-    private static List<String> unenforcedLimits(String path, ResourceRequirements resources) {
-        return resources.getLimits().keySet().stream()
-                .filter(name -> name.startsWith("hugepages-"))
-                .map(name -> path + ".resources.limits." + name)
-                .toList();
     }
 }

@@ -1,10 +1,12 @@
 package io.trireme.node.kubelet.status;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.NodeSystemInfo;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.trireme.api.pod.Amounts;
+import io.trireme.node.kubelet.pod.HugePages;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,6 +45,7 @@ public record Machine(Map<String, Quantity> capacity, NodeSystemInfo info) {
                 "ephemeral-storage",
                 quantity(rootDirectory.toFile().getTotalSpace() / 1024 + "Ki"));
         capacity.put("pods", quantity(String.valueOf(maxPods)));
+        capacity.putAll(hugePages(Path.of("/sys/kernel/mm/hugepages")));
         var info = new NodeSystemInfo();
         info.setOperatingSystem("linux");
         info.setArchitecture(System.getProperty("os.arch").replace("aarch64", "arm64"));
@@ -55,6 +58,22 @@ public record Machine(Map<String, Quantity> capacity, NodeSystemInfo info) {
         info.setKubeletVersion(KUBELET_VERSION);
         info.setKubeProxyVersion("");
         return new Machine(Collections.unmodifiableMap(capacity), info);
+    }
+
+    /** The kernel has a directory such as {@code hugepages-2048kB} for each page size. */
+    static Map<String, Quantity> hugePages(Path directory) {
+        var capacity = new TreeMap<String, Quantity>();
+        for (String name : requireNonNullElse(directory.toFile().list(), new String[0])) {
+            long kibibytes = Long.parseLong(name.replaceAll("\\D", ""));
+            long pages =
+                    find(directory.resolve(name, "nr_hugepages").toString(), "(\\d+)")
+                            .map(Long::valueOf)
+                            .orElse(0L);
+            capacity.put(
+                    HugePages.PREFIX + quantity(kibibytes + "Ki"),
+                    quantity(pages * kibibytes + "Ki"));
+        }
+        return capacity;
     }
 
     /** The capacity less the given amounts, and never negative. */

@@ -7,6 +7,7 @@ final class Mounts {
     private static final int MS_PRIVATE = 0x40000;
     private static final int MNT_DETACH = 2;
     private static final FileName TMPFS = FileName.of("tmpfs");
+    private static final FileName HUGETLBFS = FileName.of("hugetlbfs");
 
     private Mounts() {}
 
@@ -21,6 +22,20 @@ final class Mounts {
                 e.rethrowUnless(SystemCallException.EINVAL);
                 Libc.call("mount", name, TMPFS, path, TMPFS, 0, FileName.of(options));
             }
+        }
+    }
+
+    static void mountHugetlbfs(Descriptor parent, FileName name, String options)
+            throws SystemCallException {
+        try (var target = parent.openPath(name)) {
+            Libc.call(
+                    "mount",
+                    name,
+                    HUGETLBFS,
+                    target.procPath(),
+                    HUGETLBFS,
+                    0,
+                    FileName.of(options));
         }
     }
 

@@ -83,6 +83,31 @@ final class PodDirectory {
      */
     Descriptor openInMemory(VolumeKind kind, String volume, Ownership ownership, long sizeBytes)
             throws IOException {
+        String size = sizeBytes > 0 ? ",size=" + sizeBytes : "";
+        return openMounted(
+                kind,
+                volume,
+                ownership,
+                (parent, name, options) -> Mounts.mountTmpfs(parent, name, options + size));
+    }
+
+    Descriptor openInHugePages(String volume, Ownership ownership, long pageBytes)
+            throws IOException {
+        return openMounted(
+                VolumeKind.EMPTY_DIR,
+                volume,
+                ownership,
+                (parent, name, options) ->
+                        Mounts.mountHugetlbfs(parent, name, options + ",pagesize=" + pageBytes));
+    }
+
+    private interface MountCall {
+        void mount(Descriptor parent, FileName name, String options) throws IOException;
+    }
+
+    private Descriptor openMounted(
+            VolumeKind kind, String volume, Ownership ownership, MountCall call)
+            throws IOException {
         FileName name = FileName.entry(volume);
         try (var parent = open(volumes(kind))) {
             parent.ensureDirectory(name, MODE).close();
@@ -90,9 +115,8 @@ final class PodDirectory {
                 String options =
                         "mode="
                                 + Integer.toOctalString(ownership.directoryMode(01777))
-                                + (ownership.hasGroup() ? ",gid=" + ownership.group() : "")
-                                + (sizeBytes > 0 ? ",size=" + sizeBytes : "");
-                Mounts.mountTmpfs(parent, name, options);
+                                + (ownership.hasGroup() ? ",gid=" + ownership.group() : "");
+                call.mount(parent, name, options);
             }
             return parent.openDirectory(name);
         }

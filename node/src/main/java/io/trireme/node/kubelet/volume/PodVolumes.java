@@ -119,6 +119,9 @@ final class PodVolumes {
                             volume.getName(),
                             ownership,
                             MemoryVolumeSize.bytes(pod, source, nodeAllocatable));
+            case String medium when HugePageMedium.matches(medium) ->
+                    directory.openInHugePages(
+                            volume.getName(), ownership, HugePageMedium.pageBytes(pod, medium));
             default ->
                     throw new VolumeException(
                             "storage medium "

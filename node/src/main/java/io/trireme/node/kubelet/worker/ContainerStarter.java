@@ -115,6 +115,7 @@ final class ContainerStarter {
                                 .build();
             }
             config = parts.devices().configure(pod, config);
+            config = parts.hugePages().limit(pod, container.spec(), config);
             String id = parts.runtime().createContainer(sandbox.id(), config, sandboxConfig);
             parts.events(container).normal(pod, "Created", "Container created");
             return resume(situation, container, id);

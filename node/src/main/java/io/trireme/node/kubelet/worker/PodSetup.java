@@ -77,6 +77,7 @@ final class PodSetup {
         }
         try {
             parts.cgroups().apply(pod, ResourceLimits.ofPod(pod));
+            limitHugePages(pod);
             parts.files().createDirectories(pod);
             PodDns dns = dns(pod);
             dns.warnings()
@@ -156,6 +157,18 @@ final class PodSetup {
         return health.networkProblem()
                 .filter(_ -> !situation.hostNetwork())
                 .map(why -> new Problem("NetworkNotReady", "network is not ready: " + why));
+    }
+
+    private void limitHugePages(Pod pod) throws IOException {
+        var limits = parts.hugePages().limitsOf(pod);
+        if (!parts.cgroups().limitHugePages(pod, limits)
+                && limits.stream().anyMatch(limit -> limit.getLimit() > 0)) {
+            parts.events()
+                    .warning(
+                            pod,
+                            "UnsupportedField",
+                            "Limits of hugepages-* are not enforced: this node has no hugetlb cgroup controller");
+        }
     }
 
     private void reportIgnoredFields(Pod pod) {

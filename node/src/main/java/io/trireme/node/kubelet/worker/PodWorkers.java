@@ -19,6 +19,7 @@ import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
 import io.trireme.node.kubelet.image.ImagePuller;
 import io.trireme.node.kubelet.plugin.PluginRegistry;
+import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.PodControl;
 import io.trireme.node.kubelet.probe.Checks;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
@@ -90,6 +91,7 @@ public final class PodWorkers implements AutoCloseable {
                                 context,
                                 DeviceManager.Timeouts.DEFAULT,
                                 this::devicesChanged),
+                        HugePages.in(node.capacity()),
                         new ContainerEnvironment(context, references, allocatable),
                         new ContainerConfigs(
                                 root.resolve("seccomp"), node.capacity().amount(Amounts.MEMORY)),

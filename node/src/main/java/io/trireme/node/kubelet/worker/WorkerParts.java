@@ -9,6 +9,7 @@ import io.trireme.node.kubelet.config.ContainerConfigs;
 import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
 import io.trireme.node.kubelet.image.ImagePuller;
+import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.PodContainer;
 import io.trireme.node.kubelet.probe.Checks;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
@@ -26,6 +27,7 @@ record WorkerParts(
         ReferencedObjects references,
         VolumeManager volumes,
         DeviceManager devices,
+        HugePages hugePages,
         ContainerEnvironment environment,
         ContainerConfigs containerConfigs,
         PodCgroups cgroups,

@@ -1,8 +1,11 @@
 package io.trireme.node.kubelet.cgroup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.ResourceLimits;
 import io.trireme.node.kubelet.pod.Scene;
 
@@ -12,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The files that are written, in an ordinary directory. The kernel's view is tested on nodes. */
 class PodCgroupsTest {
@@ -38,6 +42,24 @@ class PodCgroupsTest {
         assertEquals("2", read("cpu/kubepods/besteffort/cpu.shares"));
         assertEquals("-1", read("cpu/kubepods/burstable/podu1/cpu.cfs_quota_us"));
         assertEquals("32505856", read("memory/kubepods/burstable/podu1/memory.limit_in_bytes"));
+    }
+
+    @Test
+    void hugePagesAreLimitedIfVersion2HasTheController() throws IOException {
+        Path controllers = Files.writeString(mount.resolve("cgroup.controllers"), "cpu memory");
+        var cgroups = new PodCgroups(mount, ResourceLimits.of(4000, 0, 0), () -> false);
+        Pod huge = Scene.pod("{'resources':{'limits':{'hugepages-2Mi':'4Mi'}},'containers':[{}]}");
+        var limits = new HugePages(List.of("hugepages-1Gi", "hugepages-2Mi")).limitsOf(huge);
+        assertFalse(cgroups.limitHugePages(huge, limits));
+
+        Files.writeString(controllers, "cpu memory hugetlb");
+        Path own = Files.createDirectories(mount.resolve("kubepods/burstable/podu1"));
+        Path reservations = Files.createFile(own.resolve("hugetlb.2MB.rsvd.max"));
+        assertTrue(cgroups.limitHugePages(huge, limits));
+        assertEquals("+hugetlb", read("kubepods/burstable/cgroup.subtree_control"));
+        assertEquals("0", Files.readString(own.resolve("hugetlb.1GB.max")));
+        assertEquals("4194304", Files.readString(own.resolve("hugetlb.2MB.max")));
+        assertEquals("4194304", Files.readString(reservations));
     }
 
     @Test

@@ -185,7 +185,6 @@ class AdmissionPlanTest {
                         """
                         {'hostUsers':false,'volumes':[{'name':'v','image':{'reference':'i'}}],
                          'securityContext':{'supplementalGroupsPolicy':'Strict'},
-                         'resources':{'limits':{'hugepages-2Mi':'4Mi'}},
                          'containers':[{'name':'a','resources':{'limits':{'ephemeral-storage':'1Gi'}},
                                         'volumeMounts':[{'recursiveReadOnly':'Enabled'}]}]}""");
         assertEquals(
@@ -205,7 +204,9 @@ class AdmissionPlanTest {
                         "spec.volumes{v}.image (needs containerd 2.1)",
                         "spec.containers{a}.volumeMounts.recursiveReadOnly (needs containerd 2.0)"),
                 UnsupportedFields.blocking(pod, containerd16));
+        pod.getMetadata().setAnnotations(Map.of("kubernetes.io/egress-bandwidth", "1M"));
         assertEquals(
-                List.of("spec.resources.limits.hugepages-2Mi"), UnsupportedFields.ignored(pod));
+                List.of("the annotation kubernetes.io/egress-bandwidth"),
+                UnsupportedFields.ignored(pod));
     }
 }

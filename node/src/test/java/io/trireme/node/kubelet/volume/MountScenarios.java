@@ -113,6 +113,22 @@ final class MountScenarios implements AutoCloseable {
         assertEquals(List.of(), mountsBelow(root));
     }
 
+    public void hugePagesVolumeIsAHugetlbfsOfTheRequestedSize() throws Exception {
+        String spec =
+                """
+            `containers`:[{`resources`:{`limits`:{`hugepages-2Mi`:`4Mi`,`hugepages-1Gi`:`1Gi`}}}],
+            `volumes`:[{`name`:`v`,`emptyDir`:{`medium`:`HugePages-2Mi`}}]
+            """;
+        setUp(spec);
+        restartAgent();
+        setUp(spec);
+
+        assertEquals(1, mountsBelow(root).size());
+        assertTrue(mountsBelow(root).getFirst().matches("hugetlbfs .*mode=1777.*pagesize=2M.*"));
+        volumes.tearDown("u");
+        assertEquals(List.of(), mountsBelow(root));
+    }
+
     public void emptyDirsKeepTheirContentsAndMemoryHasItsLimit() throws Exception {
         String spec =
                 """

@@ -166,7 +166,8 @@ final class VolumeManagerTest {
         `configMap`:{`name`:`c`,`items`:[{`key`:`a`,`path`:`a/../../x`}]} | invalid path: must not contain '..': a/../../x
         `configMap`:{`name`:`c`,`items`:[{`key`:`a`,`path`:`./..data`}]} | invalid path: must not start with '..': ./..data
         `iscsi`:{`iqn`:`x`} | volume type iscsi is not supported yet
-        `emptyDir`:{`medium`:`HugePages`} | storage medium "HugePages" is not supported yet
+        `emptyDir`:{`medium`:`HugePages`} | medium "HugePages" matches 0 of the pod's huge page sizes, and must match one
+        `emptyDir`:{`medium`:`Tape`} | storage medium "Tape" is not supported yet
         `hostPath`:{`path`:`/dev/null`,`type`:`Directory`} | hostPath type check failed: /dev/null is not a directory
         `hostPath`:{`path`:`/dev/null`,`type`:`FileOrCreate`} | hostPath type check failed: /dev/null is not a file
         `hostPath`:{`path`:`/dev/null`,`type`:`Socket`} | hostPath type check failed: /dev/null is not a socket file

@@ -21,6 +21,7 @@ import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
 import io.trireme.node.kubelet.image.ImagePuller;
 import io.trireme.node.kubelet.pod.ContainerInstance;
+import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.PodAction;
 import io.trireme.node.kubelet.pod.PodContainer;
 import io.trireme.node.kubelet.pod.PodSituation;
@@ -96,6 +97,7 @@ final class PodActionsTest {
                         new VolumeManager(
                                 root.resolve("pods"), context, node.objects, FakeNode.ALLOCATABLE),
                         new DeviceManager(root, context, DeviceManager.Timeouts.DEFAULT, () -> {}),
+                        new HugePages(List.of()),
                         new ContainerEnvironment(context, node.objects, FakeNode.ALLOCATABLE),
                         new ContainerConfigs(root, 1 << 30),
                         new PodCgroups(

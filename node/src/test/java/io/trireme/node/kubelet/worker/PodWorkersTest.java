@@ -15,6 +15,7 @@ import io.trireme.api.pod.PodOrigin;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
+import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.device.TestDevicePlugin;
@@ -49,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,6 +66,15 @@ final class PodWorkersTest {
     private FakeNode node = new FakeNode();
     private InMemoryRuntime runtime;
     private NetworkGate network = NetworkGate.OPEN;
+    private final Map<String, Quantity> machineCapacity =
+            new TreeMap<>(
+                    Map.of(
+                            "cpu",
+                            new Quantity("2"),
+                            "memory",
+                            new Quantity("1Gi"),
+                            "pods",
+                            new Quantity("10")));
     private PodWorkers workers;
     private NodeStatusReporter reporter;
 
@@ -114,16 +125,7 @@ final class PodWorkersTest {
                         new ImageGcConfig(100, 80, Duration.ZERO, Duration.ZERO),
                         new ShutdownConfig(Duration.ZERO, Duration.ZERO),
                         Sysctls.SAFE_ONLY);
-        var machine =
-                new Machine(
-                        Map.of(
-                                "cpu",
-                                new Quantity("2"),
-                                "memory",
-                                new Quantity("1Gi"),
-                                "pods",
-                                new Quantity("10")),
-                        Machine.read(root, 10).info());
+        var machine = new Machine(machineCapacity, Machine.read(root, 10).info());
         var capacity = Amounts.of(machine.capacity());
         var allocatable = machine.capacityLess(policy.unallocatable(capacity));
         var informer = node.context.informers().informer(Node.class);
@@ -461,6 +463,32 @@ final class PodWorkersTest {
             awaitPod("web", PodStates::finished);
             assertEquals(List.of(), files("pods"));
         }
+    }
+
+    @Test
+    void hugePagesReduceAllocatableMemoryAndAreLimited() throws IOException {
+        machineCapacity.put("hugepages-2Mi", new Quantity("100Mi"));
+        machineCapacity.put("hugepages-1Gi", new Quantity("0"));
+        Path hugetlb = Files.createDirectory(root.resolve("cgroup/hugetlb"));
+        writeManifest("web", "a, resources: {limits: {memory: 10Mi, hugepages-2Mi: 4Mi}}");
+        start();
+        String uid = PodOrigin.nodeUid(awaitPod("web-n1", PodStates::ready));
+
+        assertEquals(
+                new Quantity("800Mi"),
+                awaitCondition("Ready", "True").getAllocatable().get("memory"));
+        assertEquals(
+                List.of(
+                        Cri.HugepageLimit.newBuilder()
+                                .setPageSize("2MB")
+                                .setLimit(4 << 20)
+                                .build()),
+                runtime.created.getFirst().getLinux().getResources().getHugepageLimitsList());
+        assertEquals(
+                "4194304",
+                Files.readString(
+                        hugetlb.resolve(
+                                "kubepods/burstable/pod" + uid, "hugetlb.2MB.limit_in_bytes")));
     }
 
     @Test
