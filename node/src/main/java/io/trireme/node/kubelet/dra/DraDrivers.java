@@ -62,12 +62,12 @@ public final class DraDrivers implements AutoCloseable {
 
     public void start(PluginRegistry registry) {
         registry.addHandler("DRAPlugin", this::register);
+        var startGrace = Deadline.in(wipeDelay);
         tasks.start(
                 "resource-slices",
-                () -> {
-                    Thread.sleep(wipeDelay);
-                    PeriodicTask.repeat(this::wipeSlices, wipeDelay, new Wakeup());
-                });
+                () ->
+                        PeriodicTask.repeat(
+                                () -> wipeSlices(startGrace), checkPeriod(), new Wakeup()));
     }
 
     private Runnable register(PluginHandler.Plugin plugin) {
@@ -95,13 +95,13 @@ public final class DraDrivers implements AutoCloseable {
                 .orElseThrow(() -> new DeviceException("the driver is not registered"));
     }
 
-    private Duration wipeSlices() throws InterruptedException {
+    private Duration wipeSlices(Deadline startGrace) throws InterruptedException {
         for (var plugin : instances) {
             if (plugin.socket().isListening()) {
                 wipes.put(plugin.name(), Deadline.in(wipeDelay));
             }
         }
-        if (!wipedSinceStart) {
+        if (!wipedSinceStart && startGrace.passed()) {
             deleteSlices(wipes.keySet().stream().map(driver -> "spec.driver!=" + driver));
             wipedSinceStart = true;
         }
@@ -111,6 +111,10 @@ public final class DraDrivers implements AutoCloseable {
                 wipes.remove(wipe.getKey(), wipe.getValue());
             }
         }
+        return checkPeriod();
+    }
+
+    private Duration checkPeriod() {
         return wipeDelay.dividedBy(CHECKS_PER_WIPE_DELAY);
     }
 
