@@ -33,6 +33,9 @@ final class ClusterZone {
     private static final int TTL_SECONDS = 5;
     private static final byte[] VERSION_TEXT = "\u00051.1.0".getBytes(US_ASCII);
 
+    /** Charts such as Loki's name this Service as their resolver. */
+    private static final ObjectKey KUBE_DNS = new ObjectKey("kube-system", "kube-dns");
+
     private final ServiceDirectory directory;
     private final InetAddress ownAddress;
     private final String origin;
@@ -134,9 +137,16 @@ final class ClusterZone {
 
     private Answer services(Question question, List<String> path) {
         if (path.size() < 2) {
-            return path.isEmpty() || directory.hasServices(path.getFirst()) ? noData : noName;
+            return path.isEmpty()
+                            || path.getFirst().equals(KUBE_DNS.namespace())
+                            || directory.hasServices(path.getFirst())
+                    ? noData
+                    : noName;
         }
         Optional<Service> found = directory.find(path.get(0), path.get(1));
+        if (found.isEmpty() && path.equals(List.of(KUBE_DNS.namespace(), KUBE_DNS.name()))) {
+            return select(question, List.of(address(question.name(), ownAddress)));
+        }
         if (found.isEmpty() || path.size() > 4) {
             return noName;
         }

@@ -4,7 +4,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.fabric8.kubernetes.api.model.Service;
 import io.netty.buffer.Unpooled;
+import io.trireme.node.kubelet.reference.FakeNode;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -136,6 +138,21 @@ final class ClusterZoneIT {
 
     private static void assertHas(String output, String regex) {
         assertTrue(Pattern.compile(regex).matcher(output).find(), output);
+    }
+
+    @Test
+    void kubeDnsIsThisServerUntilSuchAServiceExists() throws InterruptedException {
+        String name = "kube-dns.kube-system.svc.cluster.local";
+        assertEquals("NOERROR; A 10.96.0.10", dns.summary(name + " A"));
+        assertEquals("NOERROR", dns.summary(name + " AAAA"));
+        assertEquals("NOERROR", dns.summary("kube-system.svc.cluster.local A"));
+
+        dns.node.server.add(
+                FakeNode.parse(
+                        Service.class,
+                        "{`metadata`:{`namespace`:`kube-system`,`name`:`kube-dns`},`spec`:{`clusterIP`:`10.96.0.53`}}"));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> dns.summary(name + " A"), "NOERROR; A 10.96.0.53"::equals);
     }
 
     @Test
