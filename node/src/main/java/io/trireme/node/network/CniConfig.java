@@ -1,18 +1,19 @@
 package io.trireme.node.network;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.trireme.client.json.MalformedObjectException;
+import io.trireme.client.json.ObjectCodec;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
 
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -27,14 +28,38 @@ public final class CniConfig {
     /** Writes the file if it differs. It is written in place: containerd misses a renamed file. */
     static void write(PodNetworkConfig config, NetworkPlan plan) throws IOException {
         Path file = Files.createDirectories(config.cniConfigDirectory()).resolve(FILE_NAME);
-        byte[] content =
-                render(plan.self().podRanges(), plan.mtu(), config.ipamDirectory()).getBytes(UTF_8);
-        if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
-            Files.write(file, content);
+        JsonNode present = read(file);
+        ObjectNode wanted = render(plan.self().podRanges(), plan.mtu(), config.ipamDirectory());
+        keepChainedPlugins(present.path("plugins"), wanted.withArrayProperty("plugins"));
+        if (!wanted.equals(present)) {
+            Files.writeString(file, wanted.toPrettyString() + "\n");
         }
     }
 
-    private static String render(List<IpPrefix> podRanges, int mtu, Path ipamDirectory) {
+    private static JsonNode read(Path file) throws IOException {
+        try {
+            return ObjectCodec.read(Files.readAllBytes(file), JsonNode.class);
+        } catch (NoSuchFileException | MalformedObjectException _) {
+            return JsonNodeFactory.instance.missingNode();
+        }
+    }
+
+    /**
+     * Installers such as istio-cni's add their plugin to the list. Each keeps its position, except
+     * that the bridge comes first.
+     */
+    private static void keepChainedPlugins(JsonNode present, ArrayNode wanted) {
+        int position = 1;
+        for (JsonNode plugin : present) {
+            switch (plugin.path("type").asString("")) {
+                case "bridge", "" -> {}
+                case "portmap" -> position = wanted.size();
+                default -> wanted.insert(position++, plugin);
+            }
+        }
+    }
+
+    private static ObjectNode render(List<IpPrefix> podRanges, int mtu, Path ipamDirectory) {
         ObjectNode list = JsonNodeFactory.instance.objectNode();
         ArrayNode plugins =
                 list.put("cniVersion", "1.0.0").put("name", "trireme").putArray("plugins");
@@ -60,6 +85,6 @@ public final class CniConfig {
                 .put("type", "portmap")
                 .putObject("capabilities")
                 .put("portMappings", true);
-        return list.toPrettyString() + "\n";
+        return list;
     }
 }
