@@ -3,7 +3,7 @@ package io.trireme.node.kubelet.probe;
 /**
  * The result of one probe or hook.
  *
- * @param message the output or the error
+ * @param message the output or the error; of a success, a warning or nothing
  */
 public record CheckResult(Outcome outcome, String message) {
     public enum Outcome {

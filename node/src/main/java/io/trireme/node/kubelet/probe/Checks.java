@@ -56,10 +56,7 @@ public final class Checks {
                         timeout);
             }
             if (probe.getHttpGet() != null) {
-                int status = http.status(probe.getHttpGet(), target, "kube-probe/1.36", timeout);
-                return status >= 200 && status < 400
-                        ? CheckResult.SUCCESS
-                        : CheckResult.failure("HTTP probe failed with statuscode: " + status);
+                return resultOf(http.send(probe.getHttpGet(), target, "kube-probe/1.36", timeout));
             }
             if (probe.getTcpSocket() != null) {
                 var action = probe.getTcpSocket();
@@ -74,6 +71,18 @@ public final class Checks {
         }
     }
 
+    private static CheckResult resultOf(HttpGet.Response response) {
+        return switch (response.status() / 100) {
+            case 2 -> CheckResult.SUCCESS;
+            case 3 ->
+                    new CheckResult(
+                            CheckResult.Outcome.SUCCESS,
+                            "Probe terminated redirects, Response body: " + response.body());
+            default ->
+                    CheckResult.failure("HTTP probe failed with statuscode: " + response.status());
+        };
+    }
+
     /** Runs a postStart or preStop hook. As in Kubernetes, any HTTP response is a success. */
     public CheckResult hook(LifecycleHandler hook, CheckTarget target, Duration timeout)
             throws InterruptedException {
@@ -82,7 +91,7 @@ public final class Checks {
                 return exec(target, hook.getExec().getCommand(), timeout);
             }
             if (hook.getHttpGet() != null) {
-                int _ = http.status(hook.getHttpGet(), target, "kube-lifecycle/1.36", timeout);
+                var _ = http.send(hook.getHttpGet(), target, "kube-lifecycle/1.36", timeout);
                 return CheckResult.SUCCESS;
             }
             if (hook.getSleep() != null) {

@@ -108,7 +108,14 @@ public final class ContainerProber implements AutoCloseable {
 
     private void report(ProbeKind kind, CheckResult result) {
         switch (result.outcome()) {
-            case SUCCESS -> {}
+            case SUCCESS -> {
+                if (!result.message().isEmpty()) {
+                    events.warning(
+                            pod,
+                            "ProbeWarning",
+                            kind.title() + " probe warning: " + result.message());
+                }
+            }
             case FAILURE ->
                     events.warning(
                             pod, "Unhealthy", kind.title() + " probe failed: " + result.message());

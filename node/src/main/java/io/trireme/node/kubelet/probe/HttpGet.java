@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.HTTPGetAction;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -30,6 +32,7 @@ import io.trireme.serving.client.ClientTls;
 import io.trireme.serving.client.ResponseDecoder;
 import io.trireme.serving.client.UrlAuthority;
 
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -58,7 +61,8 @@ final class HttpGet {
     private static final Pattern NOT_IN_URI =
             Pattern.compile("[^\\w\\-.~:/?@!$&'()*+,;=%]|%(?!\\p{XDigit}{2})");
 
-    private record Response(int status, Optional<String> location) {}
+    /** A response with the beginning of its body. */
+    record Response(int status, Optional<String> location, String body) {}
 
     private final EventLoopGroup eventLoops;
 
@@ -67,11 +71,11 @@ final class HttpGet {
     }
 
     /**
-     * Returns the response's status. Redirects are followed while they stay on the host.
+     * Returns the last response. Redirects are followed while they stay on the host.
      *
      * @throws IOException with a message for an Event
      */
-    int status(HTTPGetAction action, CheckTarget target, String userAgent, Duration timeout)
+    Response send(HTTPGetAction action, CheckTarget target, String userAgent, Duration timeout)
             throws IOException, InterruptedException {
         var deadline = Deadline.in(timeout);
         URI uri = uri(action, target);
@@ -88,12 +92,12 @@ final class HttpGet {
         for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
             Response response = exchange(uri, headers, deadline);
             if (response.status() / 100 != 3 || response.location().isEmpty()) {
-                return response.status();
+                return response;
             }
             URI next = uri.resolve(escape(response.location().get().replaceFirst("#.*", "")));
             String host = UrlAuthority.require(uri).host();
             if (UrlAuthority.find(next).filter(other -> other.host().equals(host)).isEmpty()) {
-                return response.status();
+                return response;
             }
             uri = next;
         }
@@ -183,8 +187,8 @@ final class HttpGet {
     private static final class ResponseReader extends SimpleChannelInboundHandler<HttpObject> {
         final CompletableFuture<Response> response = new CompletableFuture<>();
         private final HttpRequest request;
-        private Optional<Response> head = Optional.empty();
-        private int bodyBytes;
+        private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+        private Optional<HttpResponse> head = Optional.empty();
 
         ResponseReader(HttpRequest request) {
             this.request = request;
@@ -209,17 +213,22 @@ final class HttpGet {
                         new IOException("malformed HTTP response: " + reason));
             } else if (message instanceof HttpResponse received
                     && received.status().code() >= 200) {
-                head =
-                        Optional.of(
-                                new Response(
-                                        received.status().code(),
-                                        Optional.ofNullable(received.headers().get("Location"))));
+                head = Optional.of(received);
             } else if (message instanceof HttpContent content) {
-                bodyBytes += content.content().readableBytes();
-                if (content instanceof LastHttpContent || bodyBytes >= Checks.OUTPUT_BYTES_MAX) {
-                    head.ifPresent(response::complete);
+                ByteBuf bytes = content.content();
+                int length = Math.min(bytes.readableBytes(), Checks.OUTPUT_BYTES_MAX - body.size());
+                body.writeBytes(ByteBufUtil.getBytes(bytes, bytes.readerIndex(), length));
+                if (content instanceof LastHttpContent || body.size() >= Checks.OUTPUT_BYTES_MAX) {
+                    head.map(this::withBody).ifPresent(response::complete);
                 }
             }
+        }
+
+        private Response withBody(HttpResponse received) {
+            return new Response(
+                    received.status().code(),
+                    Optional.ofNullable(received.headers().get("Location")),
+                    body.toString(UTF_8));
         }
 
         @Override

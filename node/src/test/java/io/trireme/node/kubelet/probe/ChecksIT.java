@@ -1,20 +1,28 @@
 package io.trireme.node.kubelet.probe;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.trireme.node.cri.GrpcContainerRuntime;
+import io.trireme.node.kubelet.pod.ProbeState;
 import io.trireme.node.kubelet.pod.Scene;
 import io.trireme.node.kubelet.probe.v1.GrpcHealth;
 import io.trireme.node.kubelet.probe.v1.HealthGrpc;
+import io.trireme.node.kubelet.reference.FakeNode;
+import io.trireme.node.task.Deadline;
+import io.trireme.node.task.Wakeup;
 import io.trireme.serving.client.OpenSslPeer;
 
 import org.junit.jupiter.api.AfterEach;
@@ -28,8 +36,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
@@ -68,7 +78,8 @@ class ChecksIT {
                         exchange.getResponseHeaders().add("Location", targets.get(path));
                     }
                     exchange.sendResponseHeaders(
-                            targets.containsKey(path) ? 302 : path.equals("/500") ? 500 : 200, -1);
+                            targets.containsKey(path) ? 302 : path.equals("/500") ? 500 : 200, 0);
+                    exchange.getResponseBody().write("moved".getBytes(UTF_8));
                     exchange.close();
                 });
         server.start();
@@ -128,7 +139,7 @@ class ChecksIT {
     @Test
     void redirectsAreFollowedOnlyOnTheSameHost() throws InterruptedException {
         assertEquals("FAILURE HTTP probe failed with statuscode: 500", get("/local"));
-        assertEquals("SUCCESS", get("/foreign"));
+        assertEquals("SUCCESS Probe terminated redirects, Response body: moved", get("/foreign"));
         assertEquals(
                 "FAILURE Get \"http://127.0.0.1:PORT/loop\": stopped after 10 redirects",
                 get("/loop"));
@@ -152,6 +163,30 @@ class ChecksIT {
             int port = openssl.serveOnce("pod", response.replace("LONG", "a".repeat(12_000)));
 
             assertEquals("SUCCESS", probe("'httpGet':{'scheme':'HTTPS','port':" + port + "}", 30));
+        }
+    }
+
+    @Test
+    void redirectToAnotherHostGivesAWarningEvent() {
+        Pod pod =
+                Scene.pod(
+                        "{'containers':[{'name':'a','readinessProbe':{'timeoutSeconds':30,'httpGet':{'path':'/foreign','port':%d}}}]}"
+                                .formatted(server.getAddress().getPort()));
+        var target = new CheckTarget(pod.getSpec().getContainers().getFirst(), "id", "127.0.0.1");
+        try (var node = new FakeNode();
+                var prober =
+                        new ContainerProber(
+                                new ContainerProber.Parts(
+                                        checks, node.context.events(), new Wakeup()),
+                                pod,
+                                "",
+                                target,
+                                Deadline.now())) {
+            prober.start(new ProbeState(false, false, Optional.empty()));
+            await().atMost(Duration.ofMinutes(1)).until(() -> prober.state().ready());
+            assertEquals(
+                    "Warning ProbeWarning: Readiness probe warning: Probe terminated redirects, Response body: moved",
+                    node.events.getFirst());
         }
     }
 
