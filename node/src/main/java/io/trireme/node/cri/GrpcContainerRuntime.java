@@ -39,6 +39,9 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
     /** The kubelet's default {@code runtimeRequestTimeout}. */
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
 
+    /** Twice as long, as in Kubernetes: the runtime may have to pull the pause image. */
+    private static final Duration SANDBOX_TIMEOUT = WRITE_TIMEOUT.multipliedBy(2);
+
     private static final Duration PULL_TIMEOUT = Duration.ofHours(1);
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
     private static final Cri.Empty EMPTY = Cri.Empty.getDefaultInstance();
@@ -95,7 +98,9 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
             throws InterruptedException {
         var request =
                 Cri.RunPodSandboxRequest.newBuilder().setConfig(config).setRuntimeHandler(handler);
-        return call(() -> writing().runPodSandbox(request.build())).getId();
+        return call(() ->
+                        writing().withDeadlineAfter(SANDBOX_TIMEOUT).runPodSandbox(request.build()))
+                .getId();
     }
 
     @Override
