@@ -74,4 +74,9 @@ public interface Aggregation {
      * returned until something changes.
      */
     List<ObjectNode> openApiV2();
+
+    /** The APIServices that name a Service. */
+    default List<RemoteApi> remoteApis() {
+        return List.of();
+    }
 }

@@ -96,6 +96,11 @@ public final class RemoteAggregation implements Aggregation, AutoCloseable {
     }
 
     @Override
+    public List<RemoteApi> remoteApis() {
+        return apis.all();
+    }
+
+    @Override
     public List<RemoteVersion> versions() {
         return discovery.versions();
     }

@@ -23,6 +23,7 @@ final class RequestMetrics {
 
     private final LabelledMetrics.Counter total;
     private final LabelledMetrics.Histogram duration;
+    private final LabelledMetrics.Histogram sliDuration;
     private final LabelledMetrics.Gauge longRunning;
 
     RequestMetrics(LabelledMetrics metrics) {
@@ -46,6 +47,18 @@ final class RequestMetrics {
                         DURATION_SECONDS,
                         "verb",
                         "dry_run",
+                        "group",
+                        "version",
+                        "resource",
+                        "subresource",
+                        "scope",
+                        "component");
+        sliDuration =
+                metrics.histogram(
+                        "apiserver_request_sli_duration_seconds",
+                        "Duration of the requests for resources, except watches and streams.",
+                        DURATION_SECONDS,
+                        "verb",
                         "group",
                         "version",
                         "resource",
@@ -87,6 +100,17 @@ final class RequestMetrics {
                 what.subresource,
                 what.scope,
                 "apiserver");
+        if (known && !info.longRunning()) {
+            sliDuration.observe(
+                    (double) nanos / 1e9,
+                    what.verb,
+                    what.group,
+                    what.version,
+                    what.resource,
+                    what.subresource,
+                    what.scope,
+                    "apiserver");
+        }
     }
 
     void watching(ApiRequest request, RequestInfo info, boolean known, int change) {

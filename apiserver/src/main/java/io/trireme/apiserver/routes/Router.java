@@ -16,6 +16,7 @@ import io.trireme.apiserver.aggregation.Aggregation;
 import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.apiserver.tokens.ServiceAccountTokens;
 import io.trireme.serving.HealthChecks;
+import io.trireme.serving.HealthMetrics;
 import io.trireme.serving.TextReply;
 
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -94,7 +95,8 @@ public final class Router implements ApiHandler {
         this.readyz = healthMetrics.observed("readyz", parts.ready());
         this.healthz = healthMetrics.observed("healthz", healthz(parts));
         this.status = new StatusPage(parts.clock());
-        this.metrics = parts.metrics();
+        var discoveryMetrics = new DiscoveryMetrics(aggregation);
+        this.metrics = () -> parts.metrics().get() + PrometheusText.of(discoveryMetrics);
         this.extensions = parts.extensions();
     }
 

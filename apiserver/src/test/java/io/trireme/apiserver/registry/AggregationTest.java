@@ -118,6 +118,21 @@ final class AggregationTest {
     }
 
     @Test
+    void metricsNameTheUnavailableApis() throws Exception {
+        register();
+        awaitReason("Passed");
+
+        String series = "aggregator_unavailable_apiservice{name=\"v1.%s.example.com\"} %d\n";
+        assertTrue(registry.get("/metrics").body().contains(series.formatted("ext", 0)));
+
+        assertEquals(
+                200,
+                registry.call("DELETE", "/api/v1/namespaces/default/services/webhook", "")
+                        .status());
+        await(() -> registry.get("/metrics").body().contains(series.formatted("ext", 1)));
+    }
+
+    @Test
     void requestGoesOnInTheUsersName() throws Exception {
         register();
         awaitReason("Passed");

@@ -221,6 +221,14 @@ final class ApiServerIT {
         assertTrue(
                 text.contains("apiserver_current_inflight_requests{request_kind=\"mutating\"} 0"));
         assertTrue(text.contains("process_cpu_seconds_total"), text);
+        assertTrue(
+                text.contains(
+                        "apiserver_request_sli_duration_seconds_count{verb=\"LIST\",group=\"\""),
+                text);
+        assertTrue(
+                text.contains(
+                        "kubernetes_build_info{major=\"1\",minor=\"36\",git_version=\"v1.36."),
+                text);
     }
 
     @Test

@@ -1,15 +1,14 @@
-package io.trireme.apiserver.routes;
+package io.trireme.serving;
 
 import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.apiserver.metrics.PrometheusText;
-import io.trireme.serving.HealthChecks;
 
 import java.util.List;
 
 /** The results of health checks as the metrics of {@code /metrics/slis} (KEP-3466). */
-final class HealthMetrics implements MetricSource {
+public final class HealthMetrics implements MetricSource {
     private final LabelledMetrics metrics = new LabelledMetrics();
     private final LabelledMetrics.Gauge last =
             metrics.gauge(
@@ -26,7 +25,7 @@ final class HealthMetrics implements MetricSource {
                     "type");
 
     /** A health endpoint whose results are recorded here. */
-    HealthChecks observed(String type, List<Readiness> sources) {
+    public HealthChecks observed(String type, List<Readiness> sources) {
         return new HealthChecks(
                 type, sources.stream().map(source -> observed(type, source)).toList());
     }
