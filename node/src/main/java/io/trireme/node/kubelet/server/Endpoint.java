@@ -6,6 +6,7 @@ import java.util.List;
 /** The endpoints of the server, and the permissions that they need. */
 enum Endpoint {
     PODS("pods", "pods", "proxy"),
+    RUNNING_PODS("runningpods", "pods", "proxy"),
     HEALTHZ("healthz", "healthz", "proxy"),
     METRICS("metrics", "metrics"),
     CONTAINER_LOGS("containerLogs", "proxy"),
@@ -14,7 +15,6 @@ enum Endpoint {
     PORT_FORWARD("portForward", "proxy"),
     CONFIGZ("configz", "configz", "proxy"),
     STATS("stats", "stats"),
-    // Not served, but authorized as in Kubernetes, so that a permitted caller gets 404, not 403.
     NODE_LOGS("logs", "log"),
     OTHER("other", "proxy");
 

@@ -20,6 +20,7 @@ record KubeletHandler(
         StatusEndpoints status,
         StatsEndpoints stats,
         LogsEndpoint logs,
+        NodeLogsEndpoint nodeLogs,
         StreamEndpoints streams)
         implements RequestHandler {
     private static final PlainTextFailures FAILURES = new PlainTextFailures();
@@ -66,7 +67,14 @@ record KubeletHandler(
         }
         return switch (endpoint) {
             case PODS -> parameters.isEmpty() ? status.pods() : TextReply.pageNotFound();
-            case METRICS -> parameters.isEmpty() ? status.metrics() : stats.metrics(parameters);
+            case RUNNING_PODS ->
+                    parameters.isEmpty() ? status.runningPods() : TextReply.pageNotFound();
+            case METRICS ->
+                    switch (String.join("/", parameters)) {
+                        case "" -> status.metrics();
+                        case "slis" -> status.healthMetrics();
+                        default -> stats.metrics(parameters);
+                    };
             case STATS -> stats.stats(request, parameters);
             case CONFIGZ -> parameters.isEmpty() ? stats.configz() : TextReply.pageNotFound();
             case HEALTHZ -> status.health(request);
@@ -74,7 +82,8 @@ record KubeletHandler(
             case EXEC -> streams.exec(request, parameters);
             case ATTACH -> streams.attach(request, parameters);
             case PORT_FORWARD -> streams.portForward(request, parameters);
-            case NODE_LOGS, OTHER -> TextReply.pageNotFound();
+            case NODE_LOGS -> nodeLogs.reply(request, parameters);
+            case OTHER -> TextReply.pageNotFound();
         };
     }
 }

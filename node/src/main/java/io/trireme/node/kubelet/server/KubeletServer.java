@@ -11,6 +11,7 @@ import io.trireme.serving.http.HttpServer;
 import io.trireme.serving.http.PlainTextFailures;
 
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 
 /** The kubelet's HTTPS server. */
@@ -49,9 +50,10 @@ public final class KubeletServer implements AutoCloseable {
                                 System::nanoTime),
                         new Authorizer(node.nodeName(), reviews, System::nanoTime),
                         pods,
-                        new StatusEndpoints(pods, reports, node.metrics()),
+                        new StatusEndpoints(pods, runtime, reports, node),
                         new StatsEndpoints(reports),
                         new LogsEndpoint(pods, runtime, node.clock()),
+                        new NodeLogsEndpoint(Path.of("/var/log")),
                         new StreamEndpoints(pods, runtime));
         var listener =
                 new HttpListener(

@@ -62,7 +62,7 @@ record StatsEndpoints(KubeletReports reports) {
                 200, HttpHeaders.of("Content-Type", "application/json"), Json.write(body));
     }
 
-    private static ApiReply text(MetricSource source) {
+    static ApiReply text(MetricSource source) {
         return new ApiReply.Full(
                 200,
                 HttpHeaders.of("Content-Type", PrometheusText.CONTENT_TYPE),

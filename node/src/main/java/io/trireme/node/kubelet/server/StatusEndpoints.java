@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.codec.Json;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
@@ -12,8 +13,11 @@ import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.node.NodeContext;
+import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.RunningPods;
 import io.trireme.serving.HealthChecks;
+import io.trireme.serving.HealthMetrics;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -21,10 +25,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** {@code /pods}, {@code /healthz} and {@code /metrics}. */
+/**
+ * {@code /pods}, {@code /runningpods}, {@code /healthz}, {@code /metrics} and {@code
+ * /metrics/slis}.
+ */
 final class StatusEndpoints {
     private final RunningPods pods;
+    private final ContainerRuntime runtime;
     private final HealthChecks health;
+    private final HealthMetrics healthMetrics = new HealthMetrics();
     private final MetricRegistry registry;
     private final VolumeMetrics volumes;
     private final LabelledMetrics labelled = new LabelledMetrics();
@@ -35,9 +44,11 @@ final class StatusEndpoints {
                     "path",
                     "code");
 
-    StatusEndpoints(RunningPods pods, KubeletReports reports, MetricRegistry registry) {
+    StatusEndpoints(
+            RunningPods pods, ContainerRuntime runtime, KubeletReports reports, NodeContext node) {
         this.pods = pods;
-        this.registry = registry;
+        this.runtime = runtime;
+        this.registry = node.metrics();
         this.volumes = new VolumeMetrics(reports.statistics());
         Readiness kubelet =
                 () ->
@@ -45,7 +56,9 @@ final class StatusEndpoints {
                                 Map.of(
                                         "kubelet",
                                         String.join("; ", reports.healthProblems().get())));
-        this.health = new HealthChecks("healthz", List.of(kubelet));
+        this.health = healthMetrics.observed("healthz", List.of(kubelet));
+        labelled.gauge("kubelet_node_name", "Always 1; queries join on its label.", "node")
+                .add(1, node.nodeName());
     }
 
     void count(Endpoint endpoint, int status) {
@@ -53,6 +66,15 @@ final class StatusEndpoints {
     }
 
     ApiReply pods() {
+        return podList(pods.pods());
+    }
+
+    ApiReply runningPods() throws InterruptedException {
+        return podList(
+                RuntimePodList.of(runtime.sandboxes(Map.of()), runtime.containers(Map.of())));
+    }
+
+    private static ApiReply podList(List<Pod> pods) {
         var list =
                 JsonNodeFactory.instance
                         .objectNode()
@@ -60,13 +82,17 @@ final class StatusEndpoints {
                         .put("apiVersion", "v1");
         list.putObject("metadata");
         var items = list.putArray("items");
-        pods.pods().forEach(pod -> items.add(ObjectCodec.toTree(pod)));
+        pods.forEach(pod -> items.add(ObjectCodec.toTree(pod)));
         return new ApiReply.Full(
                 200, HttpHeaders.of("Content-Type", "application/json"), Json.write(list));
     }
 
     ApiReply health(ApiRequest request) {
         return health.reply(request);
+    }
+
+    ApiReply healthMetrics() {
+        return StatsEndpoints.text(healthMetrics);
     }
 
     ApiReply metrics() {

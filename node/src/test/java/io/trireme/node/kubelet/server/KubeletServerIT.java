@@ -282,6 +282,24 @@ final class KubeletServerIT {
     }
 
     @Test
+    void healthChecksAreCounted() throws Exception {
+        assertEquals("200 ok", getAsReader("/healthz"));
+        String slis = getAsReader("/metrics/slis");
+        assertTrue(
+                slis.contains("kubernetes_healthcheck{name=\"kubelet\",type=\"healthz\"} 1"), slis);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/logs/, log", "/runningpods/, pods proxy"})
+    void nodeLogsAndRunningPodsNeedTheirSubresource(String path, String subresources)
+            throws Exception {
+        assertEquals(
+                "403 Forbidden (user=eve, verb=get, resource=nodes, subresource(s)=[%s])"
+                        .formatted(subresources),
+                get(pki.clientTls(pki.client("CN=eve")), path, ""));
+    }
+
+    @Test
     void podsIsAPodList() throws Exception {
         var list = Json.parse(getAsReader("/pods").substring(4).getBytes(UTF_8));
         assertEquals("PodList", list.path("kind").asString());
@@ -294,6 +312,8 @@ final class KubeletServerIT {
         "/metrics/resource, metrics, node_cpu_usage_seconds_total 10",
         "/metrics/cadvisor, metrics, machine_cpu_cores 2",
         "/metrics/probes, metrics, TYPE prober_probe_total counter",
+        "/metrics/slis, metrics, TYPE kubernetes_healthcheck gauge",
+        "/metrics, metrics, kubelet_node_name{node=\"n1\"} 1",
         "/configz, configz proxy, \"maxPods\":110"
     })
     void reportsNeedTheirSubresource(String path, String subresources, String content)
@@ -308,7 +328,13 @@ final class KubeletServerIT {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"/", "/metrics/../pods", "/containerLogs/default/web", "/stats", "/logs"})
+            strings = {
+                "/",
+                "/metrics/../pods",
+                "/containerLogs/default/web",
+                "/stats",
+                "/logs/../lib"
+            })
     void otherPathsAreNotFound(String path) throws Exception {
         assertEquals("404 404 page not found\n", getAsReader(path));
     }
