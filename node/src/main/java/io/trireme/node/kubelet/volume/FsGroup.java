@@ -23,7 +23,6 @@ record FsGroup(int group, boolean onRootMismatch) {
     private static final int DIRECTORY_BITS = 02770;
     private static final int DEPTH_MAX = 2048;
     private static final int EPERM = 1;
-    private static final int EROFS = 30;
     private static final int EOPNOTSUPP = 95;
 
     private record Level(Descriptor directory, Deque<FileName> names) {}
@@ -59,10 +58,9 @@ record FsGroup(int group, boolean onRootMismatch) {
                     throw new InterruptedIOException("the change of ownership was canceled");
                 }
                 try {
-                    step(levels);
+                    rejected += step(levels) ? 0 : 1;
                 } catch (SystemCallException e) {
-                    // As in Kubernetes, a file system without owners does not stop the pod.
-                    e.rethrowUnless(SystemCallException.ENOENT, EPERM, EROFS, EOPNOTSUPP);
+                    e.rethrowUnless(SystemCallException.ENOENT, EPERM, EOPNOTSUPP);
                     rejected += e.is(SystemCallException.ENOENT) ? 0 : 1;
                 }
             }
@@ -79,7 +77,8 @@ record FsGroup(int group, boolean onRootMismatch) {
         }
     }
 
-    private void step(Deque<Level> levels) throws IOException {
+    /** Returns false if the file system rejected a change. */
+    private boolean step(Deque<Level> levels) throws IOException {
         Level level = levels.element();
         if (level.names().isEmpty()) {
             try {
@@ -91,16 +90,15 @@ record FsGroup(int group, boolean onRootMismatch) {
         }
         if (level.names().isEmpty()) {
             try (var finished = levels.pop().directory()) {
-                change(finished, DIRECTORY_BITS);
+                return change(finished, DIRECTORY_BITS);
             }
-            return;
         }
         try (var entry = level.directory().openPath(level.names().pop())) {
-            switch (entry.status().type()) {
-                case DIRECTORY -> enter(entry, levels);
-                case SYMLINK -> entry.setOwner(FileName.EMPTY, Descriptor.UNCHANGED, group);
-                default -> change(entry, FILE_BITS);
+            if (entry.status().type() != FileStatus.Type.DIRECTORY) {
+                return change(entry, FILE_BITS);
             }
+            enter(entry, levels);
+            return true;
         }
     }
 
@@ -112,10 +110,18 @@ record FsGroup(int group, boolean onRootMismatch) {
         levels.push(new Level(directory.openDirectory(FileName.CURRENT), new ArrayDeque<>()));
     }
 
-    private void change(Descriptor file, int bits) throws SystemCallException {
-        int mode = file.status().mode();
-        file.setOwner(FileName.EMPTY, Descriptor.UNCHANGED, group);
-        // fchmod rejects a descriptor that was opened as a path.
-        Libc.call("chmod", file, file.procPath(), mode | bits);
+    private boolean change(Descriptor file, int bits) throws SystemCallException {
+        FileStatus status = file.status();
+        try {
+            file.setOwner(FileName.EMPTY, Descriptor.UNCHANGED, group);
+            if (status.type() != FileStatus.Type.SYMLINK) {
+                // fchmod rejects a descriptor that was opened as a path.
+                Libc.call("chmod", file, file.procPath(), status.mode() | bits);
+            }
+            return true;
+        } catch (SystemCallException e) {
+            // As in Kubernetes, no such error stops the pod: NFS and FUSE return many kinds.
+            return e.is(SystemCallException.ENOENT);
+        }
     }
 }

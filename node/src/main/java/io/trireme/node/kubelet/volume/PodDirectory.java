@@ -47,6 +47,16 @@ final class PodDirectory {
                 + FileName.entry(name);
     }
 
+    /** Creates the directory. Backup agents such as Velero's expect one for every running pod. */
+    void create() {
+        try {
+            open(List.of()).close();
+        } catch (IOException e) {
+            throw new VolumeException(
+                    "failed to create the directory of pod " + uid + ": " + e.getMessage(), e);
+        }
+    }
+
     /** Opens a directory below the pod's, and creates what is missing. */
     Descriptor open(List<String> directory) throws IOException {
         if (!Files.isDirectory(podsDirectory)) {

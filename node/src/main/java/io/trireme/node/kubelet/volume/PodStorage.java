@@ -13,13 +13,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /** The storage volumes of one pod. */
 final class PodStorage {
-    private final Pod pod;
+    private final PodDirectory directory;
+    private final NodeContext context;
+    private final NodeStorage storage;
+    private final Duration refreshPeriod;
+    private volatile Pod pod;
 
     /** By the pod's volume names. Volumes that name the same claim share one. */
-    private final Map<String, StorageVolume> byName = new LinkedHashMap<>();
+    private final Map<String, StorageVolume> byName = new ConcurrentSkipListMap<>();
 
     PodStorage(
             Pod pod,
@@ -28,10 +33,22 @@ final class PodStorage {
             NodeStorage storage,
             Duration refreshPeriod) {
         this.pod = pod;
+        this.directory = directory;
+        this.context = context;
+        this.storage = storage;
+        this.refreshPeriod = refreshPeriod;
+    }
+
+    /**
+     * Starts to mount the volumes that are new. An ephemeral container can be the first to use one.
+     */
+    void startNew(Pod latest, Tasks tasks, Runnable mounted) {
+        pod = latest;
         var groups = new LinkedHashMap<String, List<Volume>>();
         for (Volume volume : pod.getSpec().getVolumes()) {
-            if (VolumeKind.of(volume) == VolumeKind.STORAGE) {
-                String key = BoundClaim.findName(pod, volume).orElse("inline/" + volume.getName());
+            if (VolumeKind.of(volume) == VolumeKind.STORAGE
+                    && !byName.containsKey(volume.getName())) {
+                String key = UsedVolumes.sourceOf(pod, volume);
                 groups.computeIfAbsent(key, _ -> new ArrayList<>()).add(volume);
             }
         }
@@ -44,6 +61,7 @@ final class PodStorage {
                             context);
             var shared = new StorageVolume(use, group, storage, refreshPeriod);
             group.forEach(volume -> byName.put(volume.getName(), shared));
+            shared.start(tasks, mounted);
         }
     }
 
@@ -54,10 +72,6 @@ final class PodStorage {
             return Boolean.TRUE.equals(volume.getCsi().getReadOnly());
         }
         return volume.getNfs() != null && Boolean.TRUE.equals(volume.getNfs().getReadOnly());
-    }
-
-    void start(Tasks tasks, Runnable mounted) {
-        all().forEach(volume -> volume.start(tasks, mounted));
     }
 
     List<String> unmounted() {

@@ -99,10 +99,10 @@ public final class VolumeManager implements AutoCloseable {
         String uid = pod.getMetadata().getUid();
         var directory = new PodDirectory(podsDirectory, uid);
         if (!podStorage.containsKey(uid)) {
-            var started = new PodStorage(pod, directory, context, storage, refreshPeriod);
-            podStorage.put(uid, started);
-            started.start(tasks, () -> mounted.accept(uid));
+            directory.create();
+            podStorage.put(uid, new PodStorage(pod, directory, context, storage, refreshPeriod));
         }
+        podStorage.get(uid).startNew(pod, tasks, () -> mounted.accept(uid));
         Optional<Duration> refresh =
                 pods.computeIfAbsent(
                                 uid,

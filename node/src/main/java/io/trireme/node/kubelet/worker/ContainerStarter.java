@@ -80,7 +80,7 @@ final class ContainerStarter {
         if (!gate(container).isOpen()) {
             return true;
         }
-        if (!setup.ensureVolumes(pod)) {
+        if (!setup.ensureVolumes(pod, container)) {
             return false;
         }
         SandboxInstance sandbox = situation.findSandbox().orElseThrow();

@@ -1,6 +1,7 @@
 package io.trireme.node.kubelet.worker;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
 import io.trireme.client.ApiClientException;
 import io.trireme.node.cri.CriException;
@@ -8,11 +9,13 @@ import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.config.PodDns;
 import io.trireme.node.kubelet.config.SandboxConfigs;
 import io.trireme.node.kubelet.env.ContainerConfigException;
+import io.trireme.node.kubelet.pod.PodContainer;
 import io.trireme.node.kubelet.pod.PodSituation;
 import io.trireme.node.kubelet.pod.Problem;
 import io.trireme.node.kubelet.pod.ResourceLimits;
 import io.trireme.node.kubelet.pod.UnsupportedFields;
 import io.trireme.node.kubelet.runtime.RuntimeHealth;
+import io.trireme.node.kubelet.volume.UsedVolumes;
 import io.trireme.node.kubelet.volume.VolumeException;
 import io.trireme.node.task.RetryGate;
 import io.trireme.node.task.Wakeup;
@@ -33,7 +36,9 @@ final class PodSetup {
     private final Wakeup worker;
     private final RetryGate volumeGate;
     private final RetryGate sandboxGate;
-    private boolean volumesReady;
+
+    /** The names of the volumes of the last complete setup; empty before the first. */
+    private Optional<List<String>> readyVolumes = Optional.empty();
 
     PodSetup(WorkerParts parts, Wakeup worker) {
         this.parts = parts;
@@ -58,9 +63,9 @@ final class PodSetup {
             return;
         }
         // A new sandbox can follow a reboot, which leaves no tmpfs.
-        volumesReady = false;
+        readyVolumes = Optional.empty();
         refreshVolumes(pod);
-        if (!volumesReady) {
+        if (readyVolumes.isEmpty()) {
             return;
         }
         obstacle = parts.devices().prepare(pod, parts.monitor().health().info().orElseThrow());
@@ -100,11 +105,13 @@ final class PodSetup {
         }
     }
 
-    /** Whether containers can mount the volumes. */
-    boolean ensureVolumes(Pod pod) throws InterruptedException {
+    /** Whether the container can mount its volumes. */
+    boolean ensureVolumes(Pod pod, PodContainer container) throws InterruptedException {
         // A container that crashes at once is never seen running, so nothing else refreshes them.
         refreshVolumes(pod);
-        return volumesReady;
+        return readyVolumes
+                .filter(ready -> ready.containsAll(UsedVolumes.namesOf(container.spec())))
+                .isPresent();
     }
 
     void refreshVolumes(Pod pod) throws InterruptedException {
@@ -112,9 +119,11 @@ final class PodSetup {
             return;
         }
         try {
-            parts.references().track(pod);
-            parts.volumes().setUp(pod).ifPresent(worker::signalAfter);
-            volumesReady = true;
+            Pod used = UsedVolumes.retainIn(pod);
+            parts.references().track(used);
+            parts.volumes().setUp(used).ifPresent(worker::signalAfter);
+            readyVolumes =
+                    Optional.of(used.getSpec().getVolumes().stream().map(Volume::getName).toList());
             volumeGate.reset();
         } catch (VolumeException.Pending _) {
             volumeGate.failed();

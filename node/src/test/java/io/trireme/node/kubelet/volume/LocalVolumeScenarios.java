@@ -240,4 +240,30 @@ final class LocalVolumeScenarios implements AutoCloseable {
     public void close() {
         node.close();
     }
+
+    public void claimIsMountedWhenAContainerFirstUsesIt() throws Exception {
+        bindLocal("pv", data, "");
+        node.volumes.setUp(UsedVolumes.retainIn(pod("a", "pv", "`containers`:[{`name`:`c`}]")));
+        assertEquals(List.of(), node.mounts());
+
+        assertTrue(Files.isSameFile(data, node.mount(pod("a", "pv", CONTAINER))));
+    }
+
+    /** The tmpfs of a user namespace rejects a group that is not mapped, as NFSv4 does. */
+    public void fsGroupThatTheFileSystemCannotStoreIsSkipped() throws Exception {
+        String script =
+                "mount -t tmpfs -o mode=700 tmpfs \"$0\" && cd \"$0\" && touch f && echo ready && exec cat";
+        Process owner =
+                new ProcessBuilder("unshare", "-Urm", "sh", "-c", script, data.toString())
+                        .redirectErrorStream(true)
+                        .start();
+        try {
+            assertEquals("ready", owner.inputReader().readLine());
+            Path volume = Path.of("/proc/" + owner.pid() + "/cwd");
+            new FsGroup(7, false).apply(volume);
+            assertEquals("700 0", mode(volume));
+        } finally {
+            owner.destroy();
+        }
+    }
 }

@@ -11,6 +11,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.EmptyDirVolumeSource;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.env.ContainerConfigException;
@@ -307,5 +308,31 @@ final class VolumeManagerTest {
                 "MountVolume.SetUp failed for volume \"v\" : the volume's files exceed the limit of 32 MiB",
                 assertThrows(VolumeException.class, () -> volumes.setUp(pod)).getMessage());
         assertEquals(List.of(), names(config));
+    }
+
+    @Test
+    void podWithoutVolumesHasADirectory() throws Exception {
+        volumes.setUp(FakeNode.pod("u", ""));
+        assertEquals(Set.of("u"), volumes.podsOnDisk());
+    }
+
+    @Test
+    void devicesEnvironmentFilesAndSharedClaimsCountAsUse() {
+        Pod pod =
+                FakeNode.pod(
+                        "u",
+                        """
+                        `initContainers`:[{`volumeDevices`:[{`name`:`disk`}]}],
+                        `containers`:[{`env`:[{`valueFrom`:{`fileKeyRef`:{`volumeName`:`env`}}}]}],
+                        `volumes`:[{`name`:`env`,`emptyDir`:{}},{`name`:`spare`,`emptyDir`:{}},
+                          {`name`:`disk`,`persistentVolumeClaim`:{`claimName`:`a`}},
+                          {`name`:`alias`,`persistentVolumeClaim`:{`claimName`:`a`}},
+                          {`name`:`other`,`persistentVolumeClaim`:{`claimName`:`b`}}]
+                        """);
+        assertEquals(
+                List.of("env", "disk", "alias"),
+                UsedVolumes.retainIn(pod).getSpec().getVolumes().stream()
+                        .map(Volume::getName)
+                        .toList());
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.EphemeralContainer;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -58,7 +59,7 @@ final class PodActionsTest {
     private final Pod pod =
             FakeNode.pod(
                     "u",
-                    "`containers`:[{`name`:`app`,`image`:`app`}],`volumes`:[{`name`:`v`,`configMap`:{`name`:`c`}}]");
+                    "`containers`:[{`name`:`app`,`image`:`app`,`volumeMounts`:[{`name`:`v`,`mountPath`:`/v`}]}],`volumes`:[{`name`:`v`,`configMap`:{`name`:`c`}}]");
     private final List<String> settingsAtStart = new ArrayList<>();
     private PodStatusWriter statusWriter;
     private PodActions actions;
@@ -103,7 +104,8 @@ final class PodActionsTest {
                         new PodCgroups(
                                 root.resolve("cgroup"), ResourceLimits.of(1000, 0, 0), () -> false),
                         new PodFiles(root.resolve("files"), root.resolve("logs")),
-                        new ImagePuller(runtime, node.objects),
+                        new ImagePuller(
+                                runtime, node.objects),
                         null,
                         statusWriter,
                         NetworkGate.OPEN);
@@ -197,6 +199,32 @@ final class PodActionsTest {
     }
 
     @Test
+    void unusedVolumeIsSetUpOnlyWhenAnEphemeralContainerMountsIt() throws Exception {
+        pod.getSpec()
+                .getVolumes()
+                .add(FakeNode.parse(Volume.class, "{`name`:`spare`,`configMap`:{`name`:`late`}}"));
+        start(0);
+        assertEquals("app", created.getMetadata().getName());
+
+        pod.getSpec()
+                .getEphemeralContainers()
+                .add(
+                        FakeNode.parse(
+                                EphemeralContainer.class,
+                                "{`name`:`debug`,`image`:`app`,`volumeMounts`:[{`name`:`spare`,`mountPath`:`/s`}]}"));
+        var debug = new PodAction.Start(PodContainer.of(pod).getLast(), 0, 0);
+        execute(List.of(), debug);
+        assertEquals("app", created.getMetadata().getName());
+
+        node.put(ConfigMap.class, "late", "`data`:{`k`:`1`}");
+        await().ignoreExceptions()
+                .until(() -> node.objects.findConfigMap("ns", "late").isPresent());
+        actions.retryNow();
+        execute(List.of(), debug);
+        assertEquals("1", Files.readString(Path.of(created.getMounts(0).getHostPath(), "k")));
+    }
+
+    @Test
     void fileThatCannotBeWrittenIsTheContainersWaitingReason() throws Exception {
         Files.createFile(root.resolve("logs"));
 
@@ -255,7 +283,7 @@ final class PodActionsTest {
                         .setImageSubPath("weights")
                         .setReadonly(true)
                         .build(),
-                created.getMounts(0));
+                created.getMounts(1));
     }
 
     @Test
