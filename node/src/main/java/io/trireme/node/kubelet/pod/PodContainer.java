@@ -96,6 +96,12 @@ public record PodContainer(Container spec, Role role, Optional<String> target) {
         };
     }
 
+    boolean restartsToResize(String resource) {
+        return spec.getResizePolicy().stream()
+                .filter(policy -> resource.equals(policy.getResourceName()))
+                .anyMatch(policy -> "RestartContainer".equals(policy.getRestartPolicy()));
+    }
+
     boolean restartsAllAfter(int exitCode) {
         return findAction(exitCode).filter(RESTART_ALL::equals).isPresent();
     }

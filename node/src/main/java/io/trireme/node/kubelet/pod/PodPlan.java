@@ -134,11 +134,7 @@ public final class PodPlan {
         if (changed.isEmpty()) {
             return Optional.empty();
         }
-        boolean needsRestart =
-                container.spec().getResizePolicy().stream()
-                        .filter(policy -> changed.contains(policy.getResourceName()))
-                        .anyMatch(policy -> "RestartContainer".equals(policy.getRestartPolicy()));
-        return needsRestart
+        return changed.stream().anyMatch(container::restartsToResize)
                 ? restart(container, instance, "resize requires restart")
                 : Optional.of(new PodAction.Resize(container, instance.id()));
     }

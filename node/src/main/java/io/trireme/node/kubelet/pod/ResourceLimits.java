@@ -3,6 +3,7 @@ package io.trireme.node.kubelet.pod;
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.trireme.api.pod.Amounts;
@@ -93,9 +94,36 @@ public record ResourceLimits(long cpuShares, long cpuQuotaMicros, long memoryByt
                 || actual.getCpuQuota() != desired.cpuQuotaMicros) {
             changed.add("cpu");
         }
-        if (actual.getMemoryLimitInBytes() != desired.memoryBytes) {
+        if (actual.getMemoryLimitInBytes() != desired.memoryBytes
+                || restartsForMemoryRequest(pod, container, instance)) {
             changed.add("memory");
         }
         return changed;
+    }
+
+    public static long memoryRequest(Container container) {
+        return memoryRequest(requirements(container));
+    }
+
+    private static long memoryRequest(ResourceRequirements resources) {
+        return Amounts.of(resources.getRequests()).amount(Amounts.MEMORY);
+    }
+
+    /**
+     * A new memory request takes effect at once, unless the resize policy asks for a restart. If
+     * the status shows it already, it took effect under an earlier policy.
+     */
+    private static boolean restartsForMemoryRequest(
+            Pod pod, PodContainer container, ContainerInstance instance) {
+        long desired = memoryRequest(container.spec());
+        return container.restartsToResize(Amounts.MEMORY)
+                && instance.annotation(RuntimeLabels.MEMORY_REQUEST)
+                        .filter(atStart -> Long.parseLong(atStart) != desired)
+                        .isPresent()
+                && ContainerStatuses.find(pod.getStatus(), container.name())
+                        .filter(status -> ContainerStatuses.runtimeId(status).equals(instance.id()))
+                        .map(ContainerStatus::getResources)
+                        .filter(reported -> memoryRequest(reported) == desired)
+                        .isEmpty();
     }
 }

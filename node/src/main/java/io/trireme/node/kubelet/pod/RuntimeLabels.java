@@ -31,6 +31,9 @@ public final class RuntimeLabels {
     /** The number of times that all containers were restarted together before; absent for none. */
     public static final String ROUND = "trireme.io/round";
 
+    /** The memory request in bytes at the container's start. No cgroup setting shows it. */
+    public static final String MEMORY_REQUEST = "trireme.io/memory-request";
+
     /** Present on sidecars, which stop last. */
     public static final String SIDECAR = "trireme.io/sidecar";
 

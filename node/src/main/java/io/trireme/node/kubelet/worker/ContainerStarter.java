@@ -18,6 +18,7 @@ import io.trireme.node.kubelet.pod.PodAction;
 import io.trireme.node.kubelet.pod.PodContainer;
 import io.trireme.node.kubelet.pod.PodSituation;
 import io.trireme.node.kubelet.pod.Problem;
+import io.trireme.node.kubelet.pod.ResourceLimits;
 import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.kubelet.pod.SandboxInstance;
 import io.trireme.node.task.RetryGate;
@@ -105,6 +106,9 @@ final class ContainerStarter {
                             .containerConfigs()
                             .of(pod, start, resolve(situation, start, present))
                             .toBuilder()
+                            .putAnnotations(
+                                    RuntimeLabels.MEMORY_REQUEST,
+                                    String.valueOf(ResourceLimits.memoryRequest(container.spec())))
                             .addAllDevices(parts.volumes().devices(pod, container.spec()))
                             .build();
             if (situation.round() > 0) {

@@ -2,6 +2,8 @@ package io.trireme.node.kubelet.pod;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.trireme.client.json.ObjectCodec;
 import io.trireme.node.cri.v1.Cri;
 
 import org.junit.jupiter.api.Test;
@@ -10,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 class PodPlanTest {
@@ -192,6 +195,42 @@ class PodPlanTest {
                         "a",
                         Duration.ZERO,
                         it -> it.setState(Cri.ContainerState.CONTAINER_RUNNING).setResources(old));
+        assertEquals(plan, scene.plan());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NotRequired,100,100,''",
+        "RestartContainer,100,100,restart a0 in 30s",
+        "RestartContainer,200,100,''",
+        "RestartContainer,100,200,''"
+    })
+    void newMemoryRequestRestartsOnlyIfThePolicyAsks(
+            String policy, String atStart, String reported, String plan) {
+        var scene =
+                new Scene(
+                        "{'containers':[{'name':'a','resources':{'requests':{'memory':'%s'}},'resizePolicy':[{'resourceName':'memory','restartPolicy':'%s'}]}]}"
+                                .formatted(reported, policy));
+        var cgroup =
+                Cri.ContainerResources.newBuilder()
+                        .setLinux(Cri.LinuxContainerResources.newBuilder().setCpuShares(2));
+        scene.sandbox(true)
+                .add(
+                        "a",
+                        Duration.ZERO,
+                        it ->
+                                it.setState(Cri.ContainerState.CONTAINER_RUNNING)
+                                        .setResources(cgroup)
+                                        .putAnnotations(RuntimeLabels.MEMORY_REQUEST, atStart));
+        scene.pod.setStatus(ObjectCodec.copy(scene.status()));
+
+        scene.pod
+                .getSpec()
+                .getContainers()
+                .getFirst()
+                .getResources()
+                .setRequests(Map.of("memory", new Quantity("200")));
+
         assertEquals(plan, scene.plan());
     }
 
