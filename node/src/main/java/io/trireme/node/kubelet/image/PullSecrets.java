@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The credentials that a pull secret holds for an image. */
+/** The credentials that a pull secret, or anything else in its format, holds for an image. */
 final class PullSecrets {
     private PullSecrets() {}
 
@@ -28,8 +28,13 @@ final class PullSecrets {
      * @throws IllegalArgumentException if the Secret is malformed; the message quotes none of it
      */
     static List<Cri.AuthConfig> credentials(Secret secret, ImageReference image) {
+        return credentials(entries(secret), image);
+    }
+
+    /** The same for an object whose keys are registries. */
+    static List<Cri.AuthConfig> credentials(JsonNode entries, ImageReference image) {
         var matching = new TreeMap<String, JsonNode>(Comparator.reverseOrder());
-        for (var entry : entries(secret).properties()) {
+        for (var entry : entries.properties()) {
             if (matches(entry.getKey(), image)) {
                 matching.put(entry.getKey(), entry.getValue());
             }
@@ -53,18 +58,24 @@ final class PullSecrets {
     }
 
     /** An entry is a host, in which {@code *} stands for part of one label, and a path prefix. */
-    private static boolean matches(String entry, ImageReference image) {
+    static boolean matches(String entry, ImageReference image) {
         String[] hostAndPath = entry.replaceFirst("^https?://", "").split("/", 2);
-        String host =
-                hostAndPath[0].replaceFirst(
-                        "^(index|registry-1)\\.docker\\.io$", ImageReference.DEFAULT_REGISTRY);
+        String host = canonical(hostAndPath[0]);
         String path = hostAndPath.length == 1 ? "" : hostAndPath[1].replaceFirst("^v[12](/|$)", "");
         // RE2 takes linear time, whatever the user's wildcards are.
         String glob =
                 Stream.of(host.split("\\*", -1))
                         .map(Pattern::quote)
                         .collect(Collectors.joining("[^.:]*"));
-        return Pattern.matches(glob, image.registry()) && image.repository().startsWith(path);
+        return (Pattern.matches(glob, image.registry())
+                        || Pattern.matches(glob, canonical(image.registry())))
+                && image.repository().startsWith(path);
+    }
+
+    /** Docker Hub has three names. */
+    private static String canonical(String host) {
+        return host.replaceFirst(
+                "^(index|registry-1)\\.docker\\.io$", ImageReference.DEFAULT_REGISTRY);
     }
 
     private static Cri.AuthConfig credential(JsonNode entry) {

@@ -36,6 +36,10 @@ class PullSecretsTest {
     @ParameterizedTest
     @CsvSource({
         "https://index.docker.io/v1/, busybox:1, true",
+        "https://index.docker.io/v1/, index.docker.io/me/app, true",
+        "registry-1.docker.io, registry-1.docker.io/bitnami/redis:8, true",
+        "*.docker.io, index.docker.io/me/app, true",
+        "docker.io, other.docker.io/me/app, false",
         "registry.example, busybox:1, false",
         "registry.example, registry.example.evil.example/app, false",
         "registry.example:5000, registry.example/app, false",
