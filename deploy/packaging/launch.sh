@@ -159,6 +159,9 @@ launch() {
   # glibc would keep up to eight arenas per core, each with free memory of its own.
   [ "$command" != agent ] || export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
   while IFS= read -r option; do options+=("$option"); done < <(jvm_options "$command" "$aot")
-  exec "${java[@]}" "-Dtrireme.home=$home" "-Dtrireme.launcher=$home/trireme" "${options[@]}" \
+  # Add-ons such as Longhorn look for a process named kubelet.
+  local name=${java[0]} no_kubelet=' --disable[= ]([a-z-]+,)*kubelet'
+  [[ $command != agent || $* =~ $no_kubelet ]] || name=kubelet
+  exec -a "$name" "${java[@]}" "-Dtrireme.home=$home" "-Dtrireme.launcher=$home/trireme" "${options[@]}" \
     -cp "$(class_path "$command" "$lib")" io.trireme.deploy.Trireme "$@"
 }
