@@ -81,6 +81,13 @@ final class InstallIT {
     void everyMachineIsAVoterAndAReadyNode() throws Exception {
         assertEquals(EmptyMachines.NAMES, voters());
         assertEquals("node-1=True node-2=True node-3=True", nodes());
+        assertEquals(
+                3,
+                succeed(
+                                FIRST,
+                                "kubectl get nodes -o name -l node-role.kubernetes.io/control-plane=")
+                        .lines()
+                        .count());
         String status = succeed(FIRST, "trireme status --timeout=60s");
         EmptyMachines.NAMES.forEach(name -> assertTrue(status.contains(name), status));
     }

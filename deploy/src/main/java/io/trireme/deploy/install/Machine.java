@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.trireme.api.names.IpRange;
 import io.trireme.client.ApiClient;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.PatchType;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.JoinClient;
@@ -28,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -163,6 +166,7 @@ public final class Machine implements AutoCloseable {
         if (agent.isPresent() && !services.isRunning(Service.AGENT)) {
             AgentConfig config = agentParser.apply(agent.get().arguments(files));
             checks.checkNode(config, isNew);
+            checks.checkPodNetwork(config.disabled());
         }
         return checks;
     }
@@ -269,6 +273,14 @@ public final class Machine implements AutoCloseable {
         try (var node = new JoinClient(serversOf(agent), tls)) {
             waiter.until("the node", () -> requireNode(node.api(), agent, access));
         }
+        Optional<ServerConfig> server = findServer();
+        if (server.isPresent() && agent.runs(AgentConfig.Part.KUBELET)) {
+            try (var admin = adminOf(server.get())) {
+                waiter.until(
+                        "the node's role",
+                        () -> labelAsControlPlane(admin.api(), agent.nodeName()));
+            }
+        }
         Files.delete(files.agentToken());
         report(
                 "Node "
@@ -276,6 +288,18 @@ public final class Machine implements AutoCloseable {
                         + (needsOtherNetwork(agent)
                                 ? " has joined, and becomes Ready once it has a CNI plugin."
                                 : " is Ready."));
+    }
+
+    /** Cloud controller managers select this label. A node may not set it on itself. */
+    private static void labelAsControlPlane(ApiClient admin, String node)
+            throws InterruptedException {
+        var labels = Map.of("node-role.kubernetes.io/control-plane", "");
+        var _ =
+                admin.resource(Node.class)
+                        .patch(
+                                ObjectKey.clusterScoped(node),
+                                PatchType.MERGE,
+                                Map.of("metadata", Map.of("labels", labels)));
     }
 
     private static boolean needsOtherNetwork(AgentConfig agent) {

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -162,6 +163,13 @@ final class Preflight {
         }
         if (agent.runs(AgentConfig.Part.KUBELET)) {
             checkKubelet(agent, isNew);
+        }
+    }
+
+    void checkPodNetwork(Set<AgentConfig.Part> disabled) {
+        if (disabled.contains(AgentConfig.Part.NETWORK)) {
+            warn(
+                    "the pod network is disabled; give your CNI plugin the range cluster-cidr, or add its own to allowed-destinations, or servers cannot call webhooks (docs/add-ons.md)");
         }
     }
 

@@ -10,6 +10,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.JoinApi;
+import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.CaHash;
 
 import org.junit.jupiter.api.Tag;
@@ -253,5 +254,15 @@ final class MachineSetupTest {
                         "such as default/web")) {
             assertRejected(failure, checks::requirePassed);
         }
+    }
+
+    @Test
+    void anotherPodNetworkGetsAWarning() {
+        var warnings = new ArrayList<String>();
+        var checks = new Preflight(warnings::add);
+        checks.checkPodNetwork(Set.of(AgentConfig.Part.DNS));
+        assertEquals(List.of(), warnings);
+        checks.checkPodNetwork(Set.of(AgentConfig.Part.NETWORK));
+        assertTrue(warnings.getFirst().contains("allowed-destinations"));
     }
 }
