@@ -20,6 +20,7 @@ import io.trireme.client.testing.FakeApiServer;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.Links;
+import io.trireme.node.proxy.ProxyPorts;
 import io.trireme.node.proxy.ServiceProxy;
 
 import java.io.IOException;
@@ -178,7 +179,7 @@ public final class ProxySpeed {
                             InstantSource.system(),
                             new Random(),
                             metrics);
-            try (var _ = ServiceProxy.open(context)) {
+            try (var _ = ServiceProxy.open(context, ProxyPorts.NONE)) {
                 return measure("Trireme", changes);
             }
         }

@@ -28,6 +28,7 @@ import io.trireme.node.network.NetworkGate;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
 import io.trireme.node.policy.PolicyEnforcer;
+import io.trireme.node.proxy.ProxyPorts;
 import io.trireme.node.proxy.ServiceProxy;
 import io.trireme.node.task.Deadline;
 
@@ -135,7 +136,7 @@ public final class Agent implements AutoCloseable {
                             node));
         }
         if (config.runs(AgentConfig.Part.PROXY)) {
-            var proxy = add(ServiceProxy.open(node));
+            var proxy = add(ServiceProxy.open(node, new ProxyPorts(10256, 10249)));
             if (config.runs(AgentConfig.Part.LOAD_BALANCER)) {
                 add(ServiceAnnouncer.open(node, proxy::isForwarding));
             }

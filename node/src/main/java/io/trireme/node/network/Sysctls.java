@@ -9,16 +9,16 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The kernel settings that the pod network needs. All belong to the network namespace. They are
- * read and written by programs, so that they apply where all other commands do.
+ * The kernel settings that the pod network and the service proxy need. All belong to the network
+ * namespace. They are read and written by programs, so that they apply where all other commands do.
  */
-final class Sysctls {
+public final class Sysctls {
     private static final String NET = "/proc/sys/net/";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Commands commands;
 
-    Sysctls(Commands commands) {
+    public Sysctls(Commands commands) {
         this.commands = commands;
     }
 
@@ -35,15 +35,28 @@ final class Sysctls {
         filterBridgedPackets("bridge/bridge-nf-call-ip6tables");
     }
 
+    /**
+     * Sets kube-proxy's timeouts where the kernel's defaults are in force. With those, a
+     * half-closed connection loses its address translation after a minute. Conntrack must be
+     * loaded.
+     */
+    public void syncConntrackTimeouts() throws InterruptedException {
+        replace("netfilter/nf_conntrack_tcp_timeout_close_wait", "60", "3600");
+        replace("netfilter/nf_conntrack_tcp_timeout_established", "432000", "86400");
+    }
+
+    private void replace(String name, String expected, String value) throws InterruptedException {
+        if (read(name).equals(expected)) {
+            write(name, value);
+        }
+    }
+
     private void forwardIpv6(String uplink) throws InterruptedException {
         String forwarding = "ipv6/conf/all/forwarding";
         if (!read(forwarding).equals("1")) {
             // With forwarding on, the value 1 ignores router advertisements, and the node would
             // lose its default route.
-            String acceptAdvertisements = "ipv6/conf/" + uplink + "/accept_ra";
-            if (read(acceptAdvertisements).equals("1")) {
-                write(acceptAdvertisements, "2");
-            }
+            replace("ipv6/conf/" + uplink + "/accept_ra", "1", "2");
             write(forwarding, "1");
         }
     }

@@ -42,6 +42,11 @@ final class ProxyMetrics {
         lastSyncSeconds = clock.instant().getEpochSecond();
     }
 
+    /** The epoch before the first sync. */
+    Instant lastSync() {
+        return Instant.ofEpochSecond(lastSyncSeconds);
+    }
+
     void syncFailed() {
         registry.counter(PREFIX + "sync_proxy_rules_nftables_sync_failures_total").inc();
     }

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * The proxy's view of the API: its informers, and the Services that changed since the last sync.
@@ -34,6 +35,8 @@ import java.util.function.BiConsumer;
 final class ServiceChanges {
     private static final Logger log = LoggerFactory.getLogger(ServiceChanges.class);
     private static final String SERVICE_NAME_LABEL = "kubernetes.io/service-name";
+    private static final String HEADLESS_LABEL = "service.kubernetes.io/headless";
+    private static final String SCALE_DOWN_TAINT = "ToBeDeletedByClusterAutoscaler";
     private static final String TRIGGER_TIME = "endpoints.kubernetes.io/last-change-trigger-time";
     private static final String BY_SERVICE = "proxy-service";
 
@@ -90,6 +93,20 @@ final class ServiceChanges {
     /** Empty while the Node does not exist. */
     Optional<LocalNode> findLocalNode() {
         return nodes.find(ObjectKey.clusterScoped(nodeName)).map(LocalNode::of);
+    }
+
+    /** Whether load balancers should send new connections to this node. Any thread may call it. */
+    boolean isNodeEligible() {
+        return nodes.find(ObjectKey.clusterScoped(nodeName))
+                .filter(ServiceChanges::isLeaving)
+                .isEmpty();
+    }
+
+    private static boolean isLeaving(Node node) {
+        return node.getMetadata().getDeletionTimestamp() != null
+                || Stream.ofNullable(node.getSpec())
+                        .flatMap(spec -> spec.getTaints().stream())
+                        .anyMatch(taint -> SCALE_DOWN_TAINT.equals(taint.getKey()));
     }
 
     Batch takeAll(LocalNode node) {
@@ -156,6 +173,7 @@ final class ServiceChanges {
 
     private static Optional<ObjectKey> serviceOf(EndpointSlice slice) {
         return Optional.ofNullable(slice.getMetadata().getLabels())
+                .filter(labels -> !labels.containsKey(HEADLESS_LABEL))
                 .map(labels -> labels.get(SERVICE_NAME_LABEL))
                 .map(name -> new ObjectKey(ObjectKey.of(slice).namespace(), name));
     }

@@ -7,6 +7,7 @@ import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.Nftables;
 import io.trireme.node.linux.Transaction;
+import io.trireme.node.network.Sysctls;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,8 @@ public final class ServiceProxy implements AutoCloseable {
     private final ServiceChanges changes;
     private final ConntrackCleaner conntrack;
     private final HealthCheckServers healthChecks;
+    private final ProxyHealthServer healthServer;
+    private final Sysctls sysctls;
     private final List<RestartingThread> threads;
 
     /** The last known state of the Node; the rules keep using it if the Node is deleted. */
@@ -53,6 +56,7 @@ public final class ServiceProxy implements AutoCloseable {
             NodeContext context,
             Commands commands,
             InetAddress healthCheckAddress,
+            ProxyPorts ports,
             Duration checkInterval) {
         this.nftables = new Nftables(commands);
         this.checkInterval = checkInterval;
@@ -61,6 +65,9 @@ public final class ServiceProxy implements AutoCloseable {
         this.conntrack = new ConntrackCleaner(commands, metrics);
         this.healthChecks =
                 new HealthCheckServers(context.eventLoops(), healthCheckAddress, this::isHealthy);
+        this.healthServer =
+                new ProxyHealthServer(context, healthCheckAddress, ports, this::healthState);
+        this.sysctls = new Sysctls(commands);
         this.node = new LocalNode(context.nodeName(), "", List.of());
         this.threads =
                 List.of(
@@ -69,16 +76,22 @@ public final class ServiceProxy implements AutoCloseable {
     }
 
     /** Starts the proxy in this process's network namespace, and returns at once. */
-    public static ServiceProxy open(NodeContext context) {
-        return open(context, new Commands(), new InetSocketAddress(0).getAddress(), CHECK_INTERVAL);
+    public static ServiceProxy open(NodeContext context, ProxyPorts ports) {
+        return open(
+                context,
+                new Commands(),
+                new InetSocketAddress(0).getAddress(),
+                ports,
+                CHECK_INTERVAL);
     }
 
     static ServiceProxy open(
             NodeContext context,
             Commands commands,
             InetAddress healthCheckAddress,
+            ProxyPorts ports,
             Duration checkInterval) {
-        var proxy = new ServiceProxy(context, commands, healthCheckAddress, checkInterval);
+        var proxy = new ServiceProxy(context, commands, healthCheckAddress, ports, checkInterval);
         proxy.changes.subscribe(proxy.metrics);
         proxy.threads.forEach(RestartingThread::start);
         return proxy;
@@ -98,12 +111,14 @@ public final class ServiceProxy implements AutoCloseable {
                 thread.join();
             }
             healthChecks.close();
+            healthServer.close();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
     private void run() throws InterruptedException {
+        healthServer.listen();
         while (!changes.hasSynced()) {
             changes.await(SYNC_POLL_INTERVAL);
         }
@@ -140,6 +155,7 @@ public final class ServiceProxy implements AutoCloseable {
         written = true;
         metrics.synced(true, start);
         afterSync(batch, change, true);
+        syncConntrackTimeouts();
         log.atInfo().addKeyValue("services", batch.plans().size()).log("Service rules written");
         return ruleset;
     }
@@ -160,6 +176,7 @@ public final class ServiceProxy implements AutoCloseable {
                     return;
                 }
                 healthChecks.listen();
+                healthServer.listen();
                 lastCheck = System.nanoTime();
             }
         }
@@ -192,6 +209,20 @@ public final class ServiceProxy implements AutoCloseable {
                     .addKeyValue("usedBy", conflict.winner())
                     .log("address and port are used by another Service");
         }
+    }
+
+    private void syncConntrackTimeouts() throws InterruptedException {
+        try {
+            sysctls.syncConntrackTimeouts();
+        } catch (CommandException e) {
+            // Services work without them, as in a container whose /proc/sys is read-only.
+            log.atWarn().addKeyValue("cause", e.getMessage()).log("cannot set conntrack timeouts");
+        }
+    }
+
+    private ProxyHealthServer.State healthState() {
+        return new ProxyHealthServer.State(
+                isForwarding(), changes.isNodeEligible(), metrics.lastSync());
     }
 
     private boolean isHealthy() {

@@ -76,10 +76,14 @@ final class HealthCheckServersIT {
     }
 
     private static String get(int port) throws IOException {
+        return get(port, "/healthz");
+    }
+
+    static String get(int port, String path) throws IOException {
         try (var socket = new Socket(LOOPBACK, port)) {
             socket.setSoTimeout(30_000);
             socket.getOutputStream()
-                    .write("GET /healthz HTTP/1.1\r\nHost: node\r\n\r\n".getBytes(UTF_8));
+                    .write(("GET " + path + " HTTP/1.1\r\nHost: node\r\n\r\n").getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }
     }

@@ -4,6 +4,7 @@ import static io.trireme.node.network.TestCluster.eventually;
 import static io.trireme.node.network.TestHost.LONG;
 import static io.trireme.node.network.TestHost.SHORT;
 import static io.trireme.node.network.TestHost.exchange;
+import static io.trireme.node.proxy.HealthCheckServersIT.get;
 import static io.trireme.node.proxy.TestService.loadBalancer;
 import static io.trireme.node.proxy.TestService.ready;
 import static io.trireme.node.proxy.TestService.service;
@@ -16,13 +17,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.ClientIPConfig;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.SessionAffinityConfig;
+import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.client.ApiClient;
 import io.trireme.node.NodeContext;
+import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.Nftables;
+import io.trireme.node.network.Sysctls;
 import io.trireme.node.network.TestCluster;
 import io.trireme.node.network.TestHost;
 import io.trireme.node.network.TestHost.Reply;
@@ -40,6 +45,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
@@ -49,6 +55,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -159,6 +166,76 @@ final class ServiceProxyIT {
         assertThrows(
                 PortUnreachableException.class,
                 () -> exchange(client.udpFlow("10.96.1.5", 80), LONG));
+    }
+
+    @Test
+    void sliceWithTheHeadlessLabelIsIgnored() throws Exception {
+        create(service("marked", "10.96.9.1"), ready(near.ipv4(), "node1"));
+        EndpointSlice slice = api.resource(EndpointSlice.class).require("default", "marked-4");
+        slice.getMetadata().getLabels().put("service.kubernetes.io/headless", "");
+        api.resource(EndpointSlice.class).update(slice);
+        awaitProgrammed();
+        assertRefused(client, "10.96.9.1", 80);
+    }
+
+    @Test
+    void conntrackGetsKubeProxysTimeoutsUnlessTheyWereChanged() throws Exception {
+        String prefix = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_";
+        Callable<String> timeouts =
+                () -> node3.namespace().run("cat", prefix + "close_wait", prefix + "established");
+        eventually().until(timeouts, "3600\n86400\n"::equals);
+
+        node3.namespace().commands().run(List.of("tee", prefix + "established"), "7200");
+        new Sysctls(node3.namespace().commands()).syncConntrackTimeouts();
+        assertEquals("3600\n7200\n", timeouts.call());
+    }
+
+    @Test
+    void healthPortOpensOnceItIsFreeAndReportsAScaleDown() throws Exception {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        TestHost node2 = cluster.node(2);
+        var occupant = new ServerSocket(0, 1, loopback);
+        int port = occupant.getLocalPort();
+        try (var proxy =
+                ServiceProxy.open(
+                        cluster.context(node2),
+                        node2.namespace().commands(),
+                        loopback,
+                        new ProxyPorts(port, 0),
+                        Duration.ofMillis(200))) {
+            try (occupant) {
+                eventually().until(proxy::isForwarding);
+            }
+            eventually()
+                    .until(() -> get(port, "/healthz").matches("(?s)HTTP/1.1 200 .*lastUpdated.*"));
+
+            Node node = api.resource(Node.class).require("", "node2");
+            node.getSpec()
+                    .getTaints()
+                    .add(new Taint("NoSchedule", "ToBeDeletedByClusterAutoscaler", null, null));
+            api.resource(Node.class).update(node);
+            eventually().until(() -> get(port, "/healthz").startsWith("HTTP/1.1 503 "));
+            assertTrue(get(port, "/livez").startsWith("HTTP/1.1 200 "));
+        }
+    }
+
+    @Test
+    void proxyThatCannotWriteItsRulesIsUnhealthy() throws Exception {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        int port;
+        try (var free = new ServerSocket(0, 1, loopback)) {
+            port = free.getLocalPort();
+        }
+        try (var _ =
+                ServiceProxy.open(
+                        cluster.context(cluster.node(2)),
+                        new Commands(List.of("false")),
+                        loopback,
+                        new ProxyPorts(0, port),
+                        NEVER)) {
+            eventually().until(() -> get(port, "/proxyMode").endsWith("\r\n\r\nnftables"));
+            assertTrue(get(port, "/healthz").startsWith("HTTP/1.1 503 "));
+        }
     }
 
     @Test
@@ -400,6 +477,7 @@ final class ServiceProxyIT {
                         context,
                         node.namespace().commands(),
                         InetAddress.getLoopbackAddress(),
+                        ProxyPorts.NONE,
                         checkInterval),
                 context);
     }

@@ -15,6 +15,7 @@ public final class TestProxy {
                 context,
                 node.namespace().commands(),
                 InetAddress.getLoopbackAddress(),
+                ProxyPorts.NONE,
                 Duration.ofHours(1));
     }
 }
