@@ -37,12 +37,14 @@ import io.trireme.node.agent.BootstrapToken;
 import io.trireme.node.agent.CaHash;
 import io.trireme.node.agent.JoinConfig;
 import io.trireme.node.agent.JoinConfig.TokenSource;
+import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.Sysctls;
 import io.trireme.node.kubelet.shutdown.ShutdownConfig;
 import io.trireme.node.loadbalancer.AnnouncedPool;
+import io.trireme.node.proxy.ProxyPorts;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -119,7 +121,7 @@ final class AgentIT {
                 new JoinConfig(List.of(servers), Optional.of(caHash), source, LIMIT),
                 data,
                 name,
-                InetAddress.ofLiteral("127.0.0.2"),
+                List.of(InetAddress.ofLiteral("127.0.0.2")),
                 new AgentConfig.KubeletSettings(
                         data.resolve("no.sock"),
                         data.resolve("logs"),
@@ -127,10 +129,12 @@ final class AgentIT {
                         List.of(),
                         110,
                         10250,
-                        UNUSED_POLICY),
+                        UNUSED_POLICY,
+                        CloudConfig.NONE),
                 data.resolve("cni"),
                 data.resolve("volumes"),
                 new AgentConfig.DnsSettings(Optional.empty(), "cluster.local", Optional.empty()),
+                ProxyPorts.NONE,
                 EnumSet.allOf(AgentConfig.Part.class));
     }
 

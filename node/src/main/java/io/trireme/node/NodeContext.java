@@ -3,19 +3,21 @@ package io.trireme.node;
 import com.codahale.metrics.MetricRegistry;
 
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.NetUtil;
 import io.trireme.client.ApiClient;
 import io.trireme.client.events.EventRecorder;
 import io.trireme.client.informer.SharedInformers;
 
 import java.net.InetAddress;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
  * The node's identity and the services that all parts of the agent share. The agent owns them; no
  * part closes one.
  *
- * @param nodeAddress the node's InternalIP
+ * @param nodeAddresses the node's InternalIPs, at most one of each family
  * @param client authenticates as {@code system:node:NAME}
  * @param informers already started, so an informer runs as soon as a part asks for it
  * @param eventLoops NIO event loops; they must never block
@@ -23,11 +25,44 @@ import java.util.random.RandomGenerator;
  */
 public record NodeContext(
         String nodeName,
-        InetAddress nodeAddress,
+        List<InetAddress> nodeAddresses,
         ApiClient client,
         SharedInformers informers,
         EventRecorder events,
         EventLoopGroup eventLoops,
         InstantSource clock,
         RandomGenerator random,
-        MetricRegistry metrics) {}
+        MetricRegistry metrics) {
+    /** The context of a node with one address. */
+    public NodeContext(
+            String nodeName,
+            InetAddress nodeAddress,
+            ApiClient client,
+            SharedInformers informers,
+            EventRecorder events,
+            EventLoopGroup eventLoops,
+            InstantSource clock,
+            RandomGenerator random,
+            MetricRegistry metrics) {
+        this(
+                nodeName,
+                List.of(nodeAddress),
+                client,
+                informers,
+                events,
+                eventLoops,
+                clock,
+                random,
+                metrics);
+    }
+
+    /** The primary address, at which the agent listens. */
+    public InetAddress nodeAddress() {
+        return nodeAddresses.getFirst();
+    }
+
+    /** The addresses in the canonical form that the API expects (RFC 5952). */
+    public List<String> nodeAddressTexts() {
+        return nodeAddresses.stream().map(NetUtil::toAddressString).toList();
+    }
+}

@@ -11,6 +11,8 @@ import io.trireme.node.agent.AgentConfigException;
 import io.trireme.node.agent.BootstrapToken;
 import io.trireme.node.agent.CaHash;
 import io.trireme.node.agent.JoinConfig;
+import io.trireme.node.linux.IpFamily;
+import io.trireme.node.proxy.ProxyPorts;
 
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -84,9 +86,11 @@ final class AgentOptions {
 
     @Option(
             names = "--node-ip",
+            split = ",",
             paramLabel = "IP",
-            description = "the node's InternalIP (default: that of the default route's interface)")
-    private String nodeIp;
+            description =
+                    "the node's InternalIP, or one of each family (default: that of the default route's interface)")
+    private List<String> nodeIps = List.of();
 
     @Option(
             names = "--node-labels",
@@ -110,6 +114,18 @@ final class AgentOptions {
             paramLabel = "PORT",
             description = "the kubelet's HTTPS port, for logs and exec" + DEFAULT)
     private int port = 10250;
+
+    @Option(
+            names = "--proxy-health-port",
+            paramLabel = "PORT",
+            description = "the service proxy's /healthz, for load balancers; 0 for none" + DEFAULT)
+    private int proxyHealthPort = 10256;
+
+    @Option(
+            names = "--proxy-status-port",
+            paramLabel = "PORT",
+            description = "the service proxy's /proxyMode, at 127.0.0.1; 0 for none" + DEFAULT)
+    private int proxyStatusPort = 10249;
 
     @Option(
             names = "--container-runtime-endpoint",
@@ -163,6 +179,7 @@ final class AgentOptions {
     private List<String> disabled = List.of();
 
     @Mixin private KubeletPolicyOptions policy;
+    @Mixin private CloudOptions cloud;
 
     /**
      * @throws ConfigException or AgentConfigException if a value is invalid
@@ -176,7 +193,7 @@ final class AgentOptions {
                         Duration.ofSeconds(joinTimeoutSeconds)),
                 dataDirectory,
                 nodeName == null ? hostName() : nodeName,
-                nodeAddress(),
+                nodeAddresses(),
                 new AgentConfig.KubeletSettings(
                         runtimeSocket(),
                         podLogsDirectory.toAbsolutePath(),
@@ -184,13 +201,17 @@ final class AgentOptions {
                         taints.stream().map(AgentOptions::taint).toList(),
                         maxPods,
                         port,
-                        policy.policy(dataDirectory)),
+                        policy.policy(dataDirectory),
+                        cloud.config()),
                 cniConfigDirectory.toAbsolutePath(),
                 localVolumesDirectory,
                 new AgentConfig.DnsSettings(
                         Optional.ofNullable(clusterDns).map(text -> address("--cluster-dns", text)),
                         clusterDomain,
                         resolvConf()),
+                new ProxyPorts(
+                        optionalPort("--proxy-health-port", proxyHealthPort),
+                        optionalPort("--proxy-status-port", proxyStatusPort)),
                 disabled.stream().map(AgentOptions::part).collect(Collectors.toSet()));
     }
 
@@ -224,23 +245,41 @@ final class AgentOptions {
                 .toLowerCase(Locale.ROOT);
     }
 
-    private InetAddress nodeAddress() throws IOException {
-        if (nodeIp == null) {
+    private static int optionalPort(String option, int port) {
+        if (port < 0 || port > 65535) {
+            throw invalid(option, String.valueOf(port), "0 to 65535");
+        }
+        return port;
+    }
+
+    private List<InetAddress> nodeAddresses() throws IOException {
+        if (nodeIps.isEmpty()) {
             return DefaultRoute.address(StandardProtocolFamily.INET)
                     .or(() -> DefaultRoute.address(StandardProtocolFamily.INET6))
                     // Parsing the text drops the interface that Java attaches to IPv6 addresses.
                     .map(found -> InetAddress.ofLiteral(found.getHostAddress().split("%", 2)[0]))
+                    .map(List::of)
                     .orElseThrow(
                             () ->
                                     new IOException(
                                             "this machine has no default route; set --node-ip"));
         }
-        InetAddress address = address("--node-ip", nodeIp);
-        if (!address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null) {
-            // No ConfigException: early in a boot the address may still come.
-            throw new IOException("--node-ip " + nodeIp + " is not an address of this machine");
+        var addresses =
+                nodeIps.stream().map(text -> address("--node-ip", text)).distinct().toList();
+        if (addresses.stream().map(IpFamily::of).distinct().count() < addresses.size()) {
+            throw invalid("--node-ip", String.join(",", nodeIps), "one address per family");
         }
-        return address;
+        for (InetAddress address : addresses) {
+            if (!address.isLoopbackAddress()
+                    && NetworkInterface.getByInetAddress(address) == null) {
+                // No ConfigException: early in a boot the address may still come.
+                throw new IOException(
+                        "--node-ip "
+                                + address.getHostAddress()
+                                + " is not an address of this machine");
+            }
+        }
+        return addresses;
     }
 
     private static InetAddress address(String option, String text) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 record AgentEnv(String servers, String caHash, List<String> options) {
     /** The flags that {@code init} and {@code join} set themselves. */
     private static final Pattern RESERVED =
-            Pattern.compile("--(server|ca-hash|token|token-file|data-dir|node-name|node-ip)(=.*)?");
+            Pattern.compile("--(server|ca-hash|token|token-file|data-dir|node-name)(=.*)?");
 
     static AgentEnv of(HostPort server, CaHash caHash, MachineSpec machine) {
         for (String argument : machine.agentArguments()) {
@@ -36,7 +36,7 @@ record AgentEnv(String servers, String caHash, List<String> options) {
                 throw new ConfigException(
                         "--agent-arg cannot set "
                                 + argument.split("=", 2)[0]
-                                + "; it is set for you, or by --name or --address");
+                                + "; it is set for you, or by --name");
             }
         }
         var own = Stream.of("--node-name=" + machine.name(), "--node-ip=" + machine.address());

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Taint;
 import io.trireme.api.pod.Amounts;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.node.agent.AgentConfig;
+import io.trireme.node.kubelet.CloudConfig;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,9 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -85,6 +88,10 @@ final class AgentOptionsTest {
                 "--eviction-soft-grace-period=memory.available=30",
                 "--eviction-pressure-transition-period=-1s",
                 "--kube-reserved=gpu=1",
+                "--node-ip=127.0.0.3",
+                "--proxy-health-port=65536",
+                "--cloud-provider=aws",
+                "--image-credential-provider-config=providers.yaml",
                 "--system-reserved=cpu=-1",
                 "--image-gc-low-threshold=90",
                 "--image-maximum-gc-age=1m",
@@ -95,6 +102,21 @@ final class AgentOptionsTest {
     void invalidKubeletOptionIsNamed(String option) {
         var failure = assertThrows(ConfigException.class, () -> parse(option));
         assertTrue(failure.getMessage().contains(option.split("=", 2)[0]), failure.getMessage());
+    }
+
+    @Test
+    void nodeTakesASecondAddressAndCloudSettings() throws IOException {
+        var config =
+                parse(
+                        "--node-ip=127.0.0.2,::1",
+                        "--cloud-provider=external",
+                        "--provider-id=test://1");
+        assertEquals(
+                List.of(InetAddress.ofLiteral("127.0.0.2"), InetAddress.ofLiteral("::1")),
+                config.nodeAddresses());
+        assertEquals(
+                new CloudConfig(true, Optional.of("test://1"), List.of()),
+                config.kubelet().cloud());
     }
 
     @Test

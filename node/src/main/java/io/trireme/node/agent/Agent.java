@@ -28,7 +28,6 @@ import io.trireme.node.network.NetworkGate;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
 import io.trireme.node.policy.PolicyEnforcer;
-import io.trireme.node.proxy.ProxyPorts;
 import io.trireme.node.proxy.ServiceProxy;
 import io.trireme.node.task.Deadline;
 
@@ -115,7 +114,7 @@ public final class Agent implements AutoCloseable {
         node =
                 new NodeContext(
                         config.nodeName(),
-                        config.nodeAddress(),
+                        config.nodeAddresses(),
                         client,
                         informers,
                         events,
@@ -136,7 +135,7 @@ public final class Agent implements AutoCloseable {
                             node));
         }
         if (config.runs(AgentConfig.Part.PROXY)) {
-            var proxy = add(ServiceProxy.open(node, new ProxyPorts(10256, 10249)));
+            var proxy = add(ServiceProxy.open(node, config.proxyPorts()));
             if (config.runs(AgentConfig.Part.LOAD_BALANCER)) {
                 add(ServiceAnnouncer.open(node, proxy::isForwarding));
             }
@@ -184,7 +183,8 @@ public final class Agent implements AutoCloseable {
                         permitted(settings.nodeLabels()),
                         settings.taints(),
                         settings.maxPods(),
-                        settings.port());
+                        settings.port(),
+                        settings.cloud());
         Machine.read(kubeletConfig.rootDirectory(), settings.maxPods())
                 .findExceeded(settings.policy().reserved())
                 .ifPresent(

@@ -2,7 +2,9 @@ package io.trireme.node.agent;
 
 import io.fabric8.kubernetes.api.model.Taint;
 import io.trireme.api.names.Names;
+import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.KubeletPolicy;
+import io.trireme.node.proxy.ProxyPorts;
 
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -19,18 +21,19 @@ import java.util.function.Function;
  * The configuration of one agent.
  *
  * @param dataDirectory holds the node's credentials and its pods' volumes
- * @param nodeAddress the node's InternalIP
+ * @param nodeAddresses the node's InternalIPs, the primary one first
  * @param localVolumesDirectory holds the volumes of the built-in local provisioner
  */
 public record AgentConfig(
         JoinConfig join,
         Path dataDirectory,
         String nodeName,
-        InetAddress nodeAddress,
+        List<InetAddress> nodeAddresses,
         KubeletSettings kubelet,
         Path cniConfigDirectory,
         Path localVolumesDirectory,
         DnsSettings dns,
+        ProxyPorts proxyPorts,
         Set<Part> disabled) {
 
     /** A part of the agent that can be switched off. */
@@ -54,7 +57,8 @@ public record AgentConfig(
             List<Taint> taints,
             int maxPods,
             int port,
-            KubeletPolicy policy) {
+            KubeletPolicy policy,
+            CloudConfig cloud) {
         public KubeletSettings {
             nodeLabels = Collections.unmodifiableSortedMap(new TreeMap<>(nodeLabels));
             taints = List.copyOf(taints);
@@ -95,7 +99,12 @@ public record AgentConfig(
         // The container runtime resolves the paths of volumes from another working directory.
         dataDirectory = dataDirectory.toAbsolutePath().normalize();
         localVolumesDirectory = localVolumesDirectory.toAbsolutePath().normalize();
+        nodeAddresses = List.copyOf(nodeAddresses);
         disabled = Set.copyOf(disabled);
+    }
+
+    public InetAddress nodeAddress() {
+        return nodeAddresses.getFirst();
     }
 
     public boolean runs(Part part) {

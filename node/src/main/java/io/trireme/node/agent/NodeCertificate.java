@@ -56,6 +56,16 @@ record NodeCertificate(String nodeName, Optional<String> dnsName, Optional<InetA
                 nodeName, Optional.of(NodeAgentNames.kubeletName(nodeName)), Optional.empty());
     }
 
+    /**
+     * Drops the host name if a cloud controller manager has replaced it in the Node's addresses. A
+     * request with it would not be approved.
+     */
+    NodeCertificate limitedTo(List<String> nodeAddresses) {
+        return address.isEmpty()
+                ? this
+                : new NodeCertificate(nodeName, dnsName.filter(nodeAddresses::contains), address);
+    }
+
     private boolean isServing() {
         return dnsName.isPresent() || address.isPresent();
     }

@@ -1,6 +1,7 @@
 package io.trireme.node.agent;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.trireme.api.names.IpAddress;
 import io.trireme.client.retry.Backoff;
 import io.trireme.node.NodeContext;
@@ -9,6 +10,7 @@ import io.trireme.node.task.Deadline;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -64,18 +66,23 @@ final class ServingCertificate implements AutoCloseable {
         var deadline = Deadline.in(APPROVAL_TIMEOUT);
         // The approver compares the request with the Node's addresses, so they must come first.
         var backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
-        while (!Retries.until(deadline, "read the Node", () -> reportsAddress(node))) {
+        var own = IpAddress.find(node.nodeAddress().getHostAddress());
+        while (true) {
+            List<String> reported = Retries.until(deadline, "read the Node", () -> addresses(node));
+            if (reported.stream().map(IpAddress::find).anyMatch(own::equals)) {
+                return CertificateRequests.obtain(
+                        node.client(), wanted.get().limitedTo(reported), deadline);
+            }
             Thread.sleep(backoff.next());
         }
-        return CertificateRequests.obtain(node.client(), wanted.get(), deadline);
     }
 
-    private static boolean reportsAddress(NodeContext node) throws InterruptedException {
-        var own = IpAddress.find(node.nodeAddress().getHostAddress());
+    private static List<String> addresses(NodeContext node) throws InterruptedException {
         return node.client().resource(Node.class).find("", node.nodeName()).stream()
                 .flatMap(found -> Stream.ofNullable(found.getStatus()))
                 .flatMap(status -> status.getAddresses().stream())
-                .anyMatch(address -> IpAddress.find(address.getAddress()).equals(own));
+                .map(NodeAddress::getAddress)
+                .toList();
     }
 
     @Override

@@ -28,7 +28,8 @@ public record KubeletConfig(
         Map<String, String> nodeLabels,
         List<Taint> taints,
         int maxPods,
-        int port) {
+        int port,
+        CloudConfig cloud) {
     public KubeletConfig {
         rootDirectory = rootDirectory.toAbsolutePath();
         podLogsDirectory = podLogsDirectory.toAbsolutePath();

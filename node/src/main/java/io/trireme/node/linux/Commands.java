@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -26,6 +27,8 @@ public final class Commands {
     private static final int ATOMIC_PIPE_BYTES = 4096;
 
     private final List<String> prefix;
+    private final Map<String, String> environment;
+    private final int outputBytesMax;
 
     /** The exit code and the output of a program that ran to its end. */
     public record Result(int exitCode, String stdout, String stderr) {}
@@ -37,7 +40,17 @@ public final class Commands {
 
     /** Runs programs through a wrapper, such as {@code nsenter --net=FILE}. */
     public Commands(List<String> prefix) {
+        this(prefix, Map.of(), Integer.MAX_VALUE);
+    }
+
+    /**
+     * @param environment is added to that of this process
+     * @param outputBytesMax the size at which each output stream is cut off and closed
+     */
+    public Commands(List<String> prefix, Map<String, String> environment, int outputBytesMax) {
         this.prefix = List.copyOf(prefix);
+        this.environment = Map.copyOf(environment);
+        this.outputBytesMax = outputBytesMax;
     }
 
     /** Runs a program without input for at most 30 seconds, and returns its standard output. */
@@ -111,6 +124,7 @@ public final class Commands {
         var builder = new ProcessBuilder(Stream.concat(prefix.stream(), argv.stream()).toList());
         // Callers match error messages, so these must not be translated.
         builder.environment().put("LC_ALL", "C");
+        builder.environment().putAll(environment);
         if (stdin.length <= ATOMIC_PIPE_BYTES) {
             Process process = start(builder);
             write(process.getOutputStream(), stdin);
@@ -153,9 +167,9 @@ public final class Commands {
         return future.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
-    private static String read(InputStream stream) throws IOException {
+    private String read(InputStream stream) throws IOException {
         try (stream) {
-            return new String(stream.readAllBytes(), UTF_8);
+            return new String(stream.readNBytes(outputBytesMax), UTF_8);
         }
     }
 

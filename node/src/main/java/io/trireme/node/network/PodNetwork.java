@@ -152,7 +152,7 @@ public final class PodNetwork implements AutoCloseable {
         requireNone(failures);
     }
 
-    /** The configured address comes first, whatever the Node's status says. */
+    /** The configured addresses come first, whatever the Node's status says. */
     private Optional<NodeNetwork> findSelf() {
         return nodes.find(ObjectKey.clusterScoped(context.nodeName()))
                 .map(NodeNetwork::of)
@@ -163,7 +163,7 @@ public final class PodNetwork implements AutoCloseable {
                                         node.created(),
                                         node.podRanges(),
                                         Stream.concat(
-                                                        Stream.of(context.nodeAddress()),
+                                                        context.nodeAddresses().stream(),
                                                         node.addresses().stream())
                                                 .distinct()
                                                 .toList()));

@@ -62,4 +62,14 @@ final class NodeCertificateTest {
         assertEquals(70, seconds.getMin());
         assertEquals(89, seconds.getMax());
     }
+
+    @Test
+    void hostNameThatTheNodeDoesNotReportIsNotRequested() {
+        var serving = NodeCertificate.serving("n1", InetAddress.ofLiteral("192.0.2.1"));
+        var onServer = NodeCertificate.servingOnServer("n1");
+        assertEquals(serving, serving.limitedTo(List.of("192.0.2.1", "n1")));
+        assertEquals(
+                Optional.empty(), serving.limitedTo(List.of("192.0.2.1", "n1.cloud")).dnsName());
+        assertEquals(onServer, onServer.limitedTo(List.of("192.0.2.1")));
+    }
 }

@@ -22,11 +22,14 @@ public final class ImagePuller {
 
     private final ContainerRuntime runtime;
     private final ReferencedObjects references;
+    private final NodeCredentials node;
     private final Semaphore slots = new Semaphore(PARALLEL_PULLS_MAX, true);
 
-    public ImagePuller(ContainerRuntime runtime, ReferencedObjects references) {
+    public ImagePuller(
+            ContainerRuntime runtime, ReferencedObjects references, NodeCredentials node) {
         this.runtime = runtime;
         this.references = references;
+        this.node = node;
     }
 
     Optional<Cri.Image> findPresent(String image) throws InterruptedException {
@@ -34,7 +37,7 @@ public final class ImagePuller {
     }
 
     /**
-     * Pulls with each matching credential of the pod until one works.
+     * Pulls with each matching credential of the pod, then of the node, until one works.
      *
      * @throws CriException the last attempt's failure
      */
@@ -96,6 +99,14 @@ public final class ImagePuller {
                                 .formatted(name.getName(), e.getMessage()));
             }
         }
+        credentials.addAll(
+                node.credentials(
+                        reference,
+                        failure ->
+                                events.warning(
+                                        pod,
+                                        "FailedToRetrieveImagePullCredentials",
+                                        "Unable to use " + failure)));
         return credentials;
     }
 }

@@ -40,4 +40,9 @@ record ImageReference(String registry, String repository) {
         return Optional.of(
                 new ImageReference(registry, official ? "library/" + repository : repository));
     }
+
+    /** The full name without a tag or digest. */
+    String name() {
+        return registry + "/" + repository;
+    }
 }

@@ -1,27 +1,36 @@
 package io.trireme.node.kubelet.pod;
 
+import static io.trireme.api.quantity.Quantity.canonical;
+
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.HostIP;
 import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.trireme.api.pod.Amounts;
+import io.trireme.api.pod.PodResources;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.json.ObjectCodec;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The status that the kubelet reports for a pod.
  *
- * @param nodeAddress the pod's {@code hostIP}
+ * @param nodeAddresses the pod's {@code hostIPs}
  * @param runtimeName the scheme of container ids
  */
-public record PodStatusPlan(String nodeAddress, String runtimeName) {
+public record PodStatusPlan(List<String> nodeAddresses, String runtimeName) {
+    private static final long MEBIBYTE = 1 << 20;
+
     /**
      * Computes the fields that the kubelet owns.
      *
@@ -46,8 +55,8 @@ public record PodStatusPlan(String nodeAddress, String runtimeName) {
                             status.setReason(failure.reason());
                             status.setMessage(failure.message());
                         });
-        status.setHostIP(nodeAddress);
-        status.setHostIPs(List.of(new HostIP(nodeAddress)));
+        status.setHostIP(nodeAddresses.getFirst());
+        status.setHostIPs(nodeAddresses.stream().map(HostIP::new).toList());
         List<String> addresses = addresses(situation, previous);
         status.setPodIP(addresses.isEmpty() ? null : addresses.getFirst());
         status.setPodIPs(addresses.stream().map(PodIP::new).toList());
@@ -74,8 +83,22 @@ public record PodStatusPlan(String nodeAddress, String runtimeName) {
             status.setAllocatedResources(situation.pod().getSpec().getResources().getRequests());
             status.setResources(
                     resizing ? previous.getResources() : situation.pod().getSpec().getResources());
+        } else {
+            status.setAllocatedResources(quantities(PodResources.requests(situation.pod())));
         }
         return status;
+    }
+
+    /** In the form that the API server stores, so that an unchanged status compares equal. */
+    private static Map<String, Quantity> quantities(Amounts amounts) {
+        var quantities = new TreeMap<String, Quantity>();
+        for (String name : amounts.byName().keySet()) {
+            long amount = amounts.amount(name);
+            String text = amount % MEBIBYTE == 0 ? amount / MEBIBYTE + "Mi" : Long.toString(amount);
+            quantities.put(
+                    name, new Quantity(canonical(name.equals(Amounts.CPU) ? amount + "m" : text)));
+        }
+        return quantities;
     }
 
     /** The stored status with the kubelet's fields replaced. Fields of other writers stay. */
@@ -142,7 +165,7 @@ public record PodStatusPlan(String nodeAddress, String runtimeName) {
     /** A pod that has ended keeps its last address, as in Kubernetes. */
     private List<String> addresses(PodSituation situation, PodStatus previous) {
         if (situation.hostNetwork()) {
-            return List.of(nodeAddress);
+            return nodeAddresses;
         }
         return situation
                 .findSandbox()

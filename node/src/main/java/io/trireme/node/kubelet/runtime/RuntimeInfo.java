@@ -1,6 +1,9 @@
 package io.trireme.node.kubelet.runtime;
 
+import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.pod.RuntimeFeatures;
+
+import java.util.List;
 
 /**
  * The runtime's name, version and abilities.
@@ -8,7 +11,11 @@ import io.trireme.node.kubelet.pod.RuntimeFeatures;
  * @param systemdCgroups whether it expects systemd slices as cgroup parents
  */
 public record RuntimeInfo(
-        String name, String version, boolean systemdCgroups, RuntimeFeatures features) {
+        String name,
+        String version,
+        boolean systemdCgroups,
+        RuntimeFeatures features,
+        List<Cri.RuntimeHandler> handlers) {
     /** CRI has no flag for CDI devices, and a runtime without them ignores the field. */
     public boolean supportsCdi() {
         return !name.equals("containerd") || !version.matches("v?1\\.[0-6]\\..*");

@@ -141,11 +141,13 @@ public final class RuntimeMonitor implements AutoCloseable {
 
     private RuntimeInfo readInfo() throws InterruptedException {
         var version = runtime.version();
+        var status = runtime.status();
         return new RuntimeInfo(
                 version.getRuntimeName(),
                 version.getRuntimeVersion(),
                 runtime.findCgroupDriver().equals(Optional.of(Cri.CgroupDriver.SYSTEMD)),
-                RuntimeFeatures.of(version, runtime.status()));
+                RuntimeFeatures.of(version, status),
+                status.getRuntimeHandlersList());
     }
 
     private Map<String, Map<String, Enum<?>>> list() throws InterruptedException {

@@ -8,16 +8,21 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.NodeDaemonEndpoints;
+import io.fabric8.kubernetes.api.model.NodeFeatures;
+import io.fabric8.kubernetes.api.model.NodeRuntimeHandler;
+import io.fabric8.kubernetes.api.model.NodeRuntimeHandlerFeatures;
 import io.fabric8.kubernetes.api.model.NodeSpec;
 import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Taint;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.pod.NodeState;
 import io.trireme.node.kubelet.pod.Problem;
 import io.trireme.node.kubelet.runtime.RuntimeHealth;
+import io.trireme.node.kubelet.runtime.RuntimeInfo;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,12 +35,13 @@ import java.util.stream.Stream;
 /** The Node object and the status that the kubelet wants. Pure. */
 record NodeStatusPlan(
         String name,
-        String address,
+        List<String> addresses,
         KubeletConfig config,
         Machine machine,
         Map<String, Quantity> allocatable) {
     private static final int IMAGES_MAX = 50;
     private static final int IMAGE_NAMES_MAX = 5;
+    private static final String UNINITIALIZED = "node.cloudprovider.kubernetes.io/uninitialized";
 
     /** Sorted, as the API requires. */
     private static final List<String> DECLARED_FEATURES =
@@ -55,13 +61,45 @@ record NodeStatusPlan(
         return labels;
     }
 
+    /** A cloud controller manager keeps the addresses that this annotation names. */
+    private Map<String, String> annotations() {
+        return config.cloud().external()
+                ? Map.of("alpha.kubernetes.io/provided-node-ip", String.join(",", addresses))
+                : Map.of();
+    }
+
+    /** The merge patch that gives an existing Node the configured values; empty if it has them. */
+    Map<String, Object> registrationPatch(Node node) {
+        var patch = new TreeMap<String, Object>();
+        if (!node.getMetadata().getLabels().entrySet().containsAll(labels().entrySet())
+                || !node.getMetadata()
+                        .getAnnotations()
+                        .entrySet()
+                        .containsAll(annotations().entrySet())) {
+            patch.put("metadata", Map.of("labels", labels(), "annotations", annotations()));
+        }
+        // The API server rejects a change of a provider ID that is set.
+        config.cloud()
+                .providerId()
+                .filter(_ -> node.getSpec() == null || node.getSpec().getProviderID() == null)
+                .ifPresent(id -> patch.put("spec", Map.of("providerID", id)));
+        return patch;
+    }
+
     Node newNode() {
         var node = new Node();
         node.setMetadata(new ObjectMeta());
         node.getMetadata().setName(name);
         node.getMetadata().setLabels(labels());
+        node.getMetadata().getAnnotations().putAll(annotations());
         node.setSpec(new NodeSpec());
-        node.getSpec().setTaints(config.taints());
+        var taints = new ArrayList<>(config.taints());
+        if (config.cloud().external()
+                && taints.stream().noneMatch(taint -> taint.getKey().equals(UNINITIALIZED))) {
+            taints.add(new Taint("NoSchedule", UNINITIALIZED, null, "true"));
+        }
+        node.getSpec().setTaints(taints);
+        config.cloud().providerId().ifPresent(node.getSpec()::setProviderID);
         node.setStatus(new NodeStatus());
         return node;
     }
@@ -80,8 +118,11 @@ record NodeStatusPlan(
         status.getCapacity().putAll(machine.capacity());
         status.setAllocatable(new TreeMap<>(status.getCapacity()));
         status.getAllocatable().putAll(allocatable);
-        status.setAddresses(
-                List.of(new NodeAddress(address, "InternalIP"), new NodeAddress(name, "Hostname")));
+        if (!config.cloud().external() || stored.getAddresses().isEmpty()) {
+            status.setAddresses(new ArrayList<>());
+            addresses.forEach(ip -> status.getAddresses().add(new NodeAddress(ip, "InternalIP")));
+            status.getAddresses().add(new NodeAddress(name, "Hostname"));
+        }
         status.setDaemonEndpoints(new NodeDaemonEndpoints(new DaemonEndpoint(config.port())));
         status.setDeclaredFeatures(DECLARED_FEATURES);
         status.setNodeInfo(ObjectCodec.copy(machine.info()));
@@ -94,6 +135,7 @@ record NodeStatusPlan(
                                                         + "://"
                                                         + info.version().replaceFirst("^v", ""))
                                 .orElse("Unknown"));
+        health.info().ifPresent(info -> describeRuntime(info, status));
         images.ifPresent(present -> status.setImages(largest(present)));
         var conditions = new Conditions(status.getConditions(), now);
         conditions.set(
@@ -124,6 +166,25 @@ record NodeStatusPlan(
                 new Problem("KubeletReady", "kubelet is posting ready status"),
                 new Problem("KubeletNotReady", String.join(", ", problems)));
         return status;
+    }
+
+    private static void describeRuntime(RuntimeInfo info, NodeStatus status) {
+        status.setFeatures(new NodeFeatures());
+        status.getFeatures()
+                .setSupplementalGroupsPolicy(info.features().supplementalGroupsPolicy());
+        status.setRuntimeHandlers(
+                info.handlers().stream()
+                        .sorted(Comparator.comparing(Cri.RuntimeHandler::getName))
+                        .map(NodeStatusPlan::describe)
+                        .toList());
+    }
+
+    private static NodeRuntimeHandler describe(Cri.RuntimeHandler handler) {
+        var features = new NodeRuntimeHandlerFeatures();
+        features.setRecursiveReadOnlyMounts(handler.getFeatures().getRecursiveReadOnlyMounts());
+        // This kubelet starts no pod in a user namespace, even if the runtime could.
+        features.setUserNamespaces(false);
+        return new NodeRuntimeHandler(features, handler.getName());
     }
 
     /** Sets the heartbeat time of the kubelet's conditions, before a write. */

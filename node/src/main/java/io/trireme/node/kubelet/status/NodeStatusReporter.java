@@ -67,11 +67,12 @@ public final class NodeStatusReporter implements AutoCloseable {
 
     private final AtomicReference<NodeState> state = new AtomicReference<>(NodeState.NORMAL);
 
-    /** Empty until the node is registered. */
+    /** Empty while the node is not registered. */
     private volatile String nodeUid = "";
 
     private Consumer<NodeStatus> devices = _ -> {};
     private Deadline nextReport = Deadline.now();
+    private boolean registered;
 
     public NodeStatusReporter(
             KubeletConfig config,
@@ -89,7 +90,7 @@ public final class NodeStatusReporter implements AutoCloseable {
         this.plan =
                 new NodeStatusPlan(
                         context.nodeName(),
-                        context.nodeAddress().getHostAddress(),
+                        context.nodeAddressTexts(),
                         config,
                         machine,
                         allocatable);
@@ -163,7 +164,11 @@ public final class NodeStatusReporter implements AutoCloseable {
     }
 
     private void syncStatus() throws InterruptedException {
-        Node node = register();
+        Optional<Node> found = register();
+        if (found.isEmpty()) {
+            return;
+        }
+        Node node = found.get();
         NodeStatus stored = node.getStatus();
         RuntimeHealth health = monitor.health();
         if (NodeStatusPlan.isReady(stored) && health.info().isEmpty() && !startGrace.passed()) {
@@ -197,28 +202,33 @@ public final class NodeStatusReporter implements AutoCloseable {
         }
     }
 
-    /** Returns the Node. It is created if it does not exist, also after a deletion. */
-    private Node register() throws InterruptedException {
+    /**
+     * Returns the Node, and creates it if it does not exist. In a cloud, a deleted Node stays
+     * deleted until the agent restarts, because its machine is being removed.
+     */
+    private Optional<Node> register() throws InterruptedException {
         var key = ObjectKey.clusterScoped(context.nodeName());
         Optional<Node> found = informer.find(key);
         if (found.isEmpty()) {
             found = nodes.find(key);
         }
+        if (found.isEmpty() && registered && plan.config().cloud().external()) {
+            nodeUid = "";
+            return Optional.empty();
+        }
         Node node = found.isPresent() ? found.get() : nodes.create(plan.newNode());
         if (!node.getMetadata().getUid().equals(nodeUid)) {
-            if (!node.getMetadata().getLabels().entrySet().containsAll(plan.labels().entrySet())) {
-                node =
-                        nodes.patch(
-                                key,
-                                PatchType.MERGE,
-                                Map.of("metadata", Map.of("labels", plan.labels())));
+            Map<String, Object> patch = plan.registrationPatch(node);
+            if (!patch.isEmpty()) {
+                node = nodes.patch(key, PatchType.MERGE, patch);
             }
             context.events().normal(node, "Starting", "Starting kubelet.");
             log.atInfo().addKeyValue("node", context.nodeName()).log("node registered");
             nodeUid = node.getMetadata().getUid();
+            registered = true;
             leaseWakeup.signal();
         }
-        return node;
+        return Optional.of(node);
     }
 
     /** Empty while the runtime does not respond; the status then keeps its list. */
@@ -254,7 +264,11 @@ public final class NodeStatusReporter implements AutoCloseable {
 
         @Override
         public void deleted(Node node) {
-            log.atWarn().log("the Node object was deleted; it will be registered again");
+            if (plan.config().cloud().external()) {
+                log.atWarn().log("the Node object was deleted; restart the agent to register it");
+            } else {
+                log.atWarn().log("the Node object was deleted; it will be registered again");
+            }
         }
     }
 

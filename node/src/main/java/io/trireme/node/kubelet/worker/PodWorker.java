@@ -298,9 +298,10 @@ final class PodWorker {
         PodStatus previous = status;
         boolean wasPending = !"Running".equals(status.getPhase());
         status =
-                new PodStatusPlan(context.nodeAddress().getHostAddress(), info.name())
+                new PodStatusPlan(context.nodeAddressTexts(), info.name())
                         .plan(situation, status, resizePending, context.clock().instant());
         terminating.ifPresent(cause -> cause.mark(status, previous, context.clock().instant()));
+        TerminationMetrics.count(context.metrics(), previous, status);
         if (wasPending && status.getPhase().equals("Running")) {
             context.metrics()
                     .timer("kubelet_pod_start_duration_seconds")

@@ -20,6 +20,7 @@ import io.trireme.node.kubelet.env.ContainerEnvironment;
 import io.trireme.node.kubelet.image.ImagePuller;
 import io.trireme.node.kubelet.plugin.PluginRegistry;
 import io.trireme.node.kubelet.pod.HugePages;
+import io.trireme.node.kubelet.image.NodeCredentials;
 import io.trireme.node.kubelet.pod.PodControl;
 import io.trireme.node.kubelet.probe.Checks;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
@@ -100,7 +101,10 @@ public final class PodWorkers implements AutoCloseable {
                                 node.podLimits(),
                                 () -> monitor.health().info().orElseThrow().systemdCgroups()),
                         new PodFiles(root.resolve("pod-files"), config.podLogsDirectory()),
-                        new ImagePuller(runtime, references),
+                        new ImagePuller(
+                                runtime,
+                                references,
+                                new NodeCredentials(root, config.cloud().credentialProviders())),
                         new Checks(runtime, context.eventLoops()),
                         new PodStatusWriter(context, pods),
                         node.network());

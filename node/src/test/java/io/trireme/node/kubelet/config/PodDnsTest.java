@@ -3,6 +3,7 @@ package io.trireme.node.kubelet.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.pod.Scene;
 
@@ -25,7 +26,8 @@ class PodDnsTest {
                     Map.of(),
                     List.of(),
                     110,
-                    10250);
+                    10250,
+                    CloudConfig.NONE);
     private static final String NODE =
             "\uFEFFnameserver 192.0.2.53 # office\r\nsearch example.org.\r\noptions ndots:1 edns0\r\n";
 

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.HostIP;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
+import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.trireme.client.json.ObjectCodec;
 
@@ -152,5 +154,25 @@ class PodStatusPlanTest {
         assertEquals("True", condition(merged, "DisruptionTarget"));
         PodStatus asRead = ObjectCodec.copy(merged);
         assertEquals(asRead, PodStatusPlan.merge(asRead, computed));
+    }
+
+    @Test
+    void hostNetworkPodHasBothAddressesOfTheNode() {
+        PodStatus status = new Scene("{'hostNetwork':true,'containers':[{'name':'a'}]}").status();
+        assertEquals(
+                List.of(new HostIP("192.0.2.1"), new HostIP("2001:db8::1")), status.getHostIPs());
+        assertEquals(List.of(new PodIP("192.0.2.1"), new PodIP("2001:db8::1")), status.getPodIPs());
+    }
+
+    @Test
+    void allocatedResourcesAreTheSumOfTheRequests() {
+        String requests =
+                "'resources':{'requests':{'cpu':'500m','ephemeral-storage':'1M','memory':'512Mi'}}";
+        var scene =
+                new Scene(
+                        "{'containers':[{'name':'a',%1$s},{'name':'b',%1$s}]}".formatted(requests));
+        assertEquals(
+                "{cpu=1, ephemeral-storage=2M, memory=1Gi}",
+                scene.status().getAllocatedResources().toString());
     }
 }

@@ -108,7 +108,7 @@ public final class Scene {
     }
 
     PodStatus status() {
-        return new PodStatusPlan("192.0.2.1", "containerd")
+        return new PodStatusPlan(List.of("192.0.2.1", "2001:db8::1"), "containerd")
                 .plan(situation(), pod.getStatus(), Optional.empty(), NOW);
     }
 

@@ -8,6 +8,7 @@ import io.trireme.client.json.ObjectCodec;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.probe.ProbeMetrics;
 import io.trireme.node.kubelet.stats.FsStats;
@@ -100,7 +101,8 @@ final class FakeMachine implements PodDirectories, AutoCloseable {
                                 Map.of(),
                                 List.of(),
                                 110,
-                                10250),
+                                10250,
+                                CloudConfig.NONE),
                         () -> healthProblems,
                         new NodeStatistics(
                                 new NodeStatistics.Sources(

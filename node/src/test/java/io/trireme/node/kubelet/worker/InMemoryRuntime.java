@@ -76,6 +76,10 @@ final class InMemoryRuntime {
             case "version" -> Cri.VersionResponse.newBuilder().setRuntimeName("memory").build();
             case "status" ->
                     Cri.StatusResponse.newBuilder()
+                            .setFeatures(
+                                    Cri.RuntimeFeatures.newBuilder()
+                                            .setSupplementalGroupsPolicy(true))
+                            .addRuntimeHandlers(Cri.RuntimeHandler.newBuilder().setName("runc"))
                             .setStatus(
                                     Cri.RuntimeStatus.newBuilder()
                                             .addConditions(ready("RuntimeReady"))

@@ -15,12 +15,14 @@ import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.kubelet.config.ContainerConfigs;
 import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
 import io.trireme.node.kubelet.image.ImagePuller;
+import io.trireme.node.kubelet.image.NodeCredentials;
 import io.trireme.node.kubelet.pod.ContainerInstance;
 import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.PodAction;
@@ -89,7 +91,8 @@ final class PodActionsTest {
                                 Map.of(),
                                 List.of(),
                                 1,
-                                0),
+                                0,
+                                CloudConfig.NONE),
                         context,
                         runtime,
                         null,
@@ -105,7 +108,7 @@ final class PodActionsTest {
                                 root.resolve("cgroup"), ResourceLimits.of(1000, 0, 0), () -> false),
                         new PodFiles(root.resolve("files"), root.resolve("logs")),
                         new ImagePuller(
-                                runtime, node.objects),
+                                runtime, node.objects, new NodeCredentials(root, List.of())),
                         null,
                         statusWriter,
                         NetworkGate.OPEN);

@@ -16,6 +16,7 @@ import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.device.TestDevicePlugin;
@@ -39,6 +40,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,6 +78,7 @@ final class PodWorkersTest {
                             new Quantity("1Gi"),
                             "pods",
                             new Quantity("10")));
+    private CloudConfig cloud = CloudConfig.NONE;
     private PodWorkers workers;
     private NodeStatusReporter reporter;
 
@@ -108,7 +112,8 @@ final class PodWorkersTest {
                         Map.of(),
                         List.of(),
                         10,
-                        10250);
+                        10250,
+                        cloud);
         var policy =
                 new KubeletPolicy(
                         Optional.of(root.resolve("manifests")),
@@ -489,6 +494,53 @@ final class PodWorkersTest {
                 Files.readString(
                         hugetlb.resolve(
                                 "kubepods/burstable/pod" + uid, "hugetlb.2MB.limit_in_bytes")));
+    }
+
+    @Test
+    void nodeReportsTheRuntimesFeatures() {
+        start();
+        NodeStatus status = awaitCondition("Ready", "True");
+        assertTrue(status.getFeatures().getSupplementalGroupsPolicy());
+        assertEquals("runc", status.getRuntimeHandlers().getFirst().getName());
+    }
+
+    @Test
+    void exitOfAContainerIsCountedOnce() throws InterruptedException {
+        start();
+        create("web", "Burstable");
+        awaitPod("web", PodStates::ready);
+
+        runtime.client().stopContainer("c2", Duration.ZERO);
+
+        awaitPod(
+                "web",
+                pod ->
+                        PodStates.ready(pod)
+                                && pod.getStatus()
+                                                .getContainerStatuses()
+                                                .getFirst()
+                                                .getRestartCount()
+                                        == 1);
+        String series =
+                "kubelet_terminated_containers_total{container_type=\"container\",exit_code=\"0\",reason=\"\"}";
+        assertEquals(1, node.context.metrics().counter(series).getCount());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deletedNodeStaysDeletedOnlyInACloud(boolean external) throws InterruptedException {
+        cloud = new CloudConfig(external, Optional.empty(), List.of());
+        start();
+        awaitCondition("Ready", "True");
+
+        assertTrue(node.client.resource(Node.class).delete(reporter.node()));
+
+        await().during(Duration.ofMillis(300))
+                .until(
+                        () -> {
+                            reporter.wake();
+                            return node.server.stored(Node.class).isEmpty() == external;
+                        });
     }
 
     @Test
