@@ -13,10 +13,10 @@ import io.trireme.apiserver.RequestInfo;
 import io.trireme.apiserver.ResourceCatalog;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.aggregation.Aggregation;
+import io.trireme.apiserver.metrics.HealthMetrics;
 import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.apiserver.tokens.ServiceAccountTokens;
 import io.trireme.serving.HealthChecks;
-import io.trireme.serving.HealthMetrics;
 import io.trireme.serving.TextReply;
 
 import tools.jackson.databind.node.JsonNodeFactory;

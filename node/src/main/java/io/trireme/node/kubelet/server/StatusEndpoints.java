@@ -10,6 +10,7 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.Readiness;
+import io.trireme.apiserver.metrics.HealthMetrics;
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.client.json.ObjectCodec;
@@ -17,7 +18,6 @@ import io.trireme.node.NodeContext;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.RunningPods;
 import io.trireme.serving.HealthChecks;
-import io.trireme.serving.HealthMetrics;
 
 import tools.jackson.databind.node.JsonNodeFactory;
 

@@ -1,9 +1,7 @@
-package io.trireme.serving;
+package io.trireme.apiserver.metrics;
 
 import io.trireme.apiserver.Readiness;
-import io.trireme.apiserver.metrics.LabelledMetrics;
-import io.trireme.apiserver.metrics.MetricSource;
-import io.trireme.apiserver.metrics.PrometheusText;
+import io.trireme.serving.HealthChecks;
 
 import java.util.List;
 
