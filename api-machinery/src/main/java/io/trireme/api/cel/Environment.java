@@ -94,6 +94,12 @@ final class Environment {
                 types);
     }
 
+    /** With the macro {@code cel.bind}. */
+    Environment withBindings() {
+        return new Environment(
+                compiler.toCompilerBuilder().addLibraries(CelExtensions.bindings()).build(), types);
+    }
+
     Environment withTypes(Collection<CelType> added) {
         var all = new ArrayList<>(types.types());
         all.addAll(added);

@@ -11,6 +11,11 @@ interface MapValue {
 
     Iterable<Object> keys();
 
+    /** The operator {@code in}. */
+    default boolean contains(Object key) {
+        return find(key).isPresent();
+    }
+
     /** Whether both hold the same; a {@link Fault} if that cannot be said. */
     default Object same(MapValue other, Budget budget) {
         if (size() != other.size()) {

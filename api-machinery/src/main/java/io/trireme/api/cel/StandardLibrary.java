@@ -1,5 +1,7 @@
 package io.trireme.api.cel;
 
+import static io.trireme.api.kinds.Fields.text;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -65,7 +67,7 @@ final class StandardLibrary {
     private static Object in(Object value, Object container, Budget budget) {
         return switch (container) {
             case ListValue list -> ListLibrary.contains(list, value, budget);
-            case MapValue map -> map.find(value).isPresent();
+            case MapValue map -> map.contains(value);
             default -> Fault.NO_SUCH_OVERLOAD;
         };
     }

@@ -1,5 +1,6 @@
 package io.trireme.api.kinds.device;
 
+import io.trireme.api.cel.DeviceSelector;
 import io.trireme.api.kinds.Fields;
 import io.trireme.api.kinds.Problems;
 import io.trireme.api.kinds.ResourcesCheck;
@@ -11,10 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.charset.StandardCharsets;
 
-/**
- * DeviceClasses, and what claims share with them: selectors and configurations. The expressions of
- * selectors are measured, not compiled.
- */
+/** DeviceClasses, and what claims share with them: selectors and configurations. */
 final class DeviceClassCheck {
     static final int CONFIGS_MAX = 32;
     private static final int SELECTORS_MAX = 32;
@@ -63,6 +61,23 @@ final class DeviceClassCheck {
         String expression = Fields.text(selector.node(), "cel", "expression");
         if (bytes(expression) > EXPRESSION_BYTES_MAX) {
             problems.tooLong(field + ".expression", EXPRESSION_BYTES_MAX);
+        } else if (!isStored(selector.node(), problems.replaced())) {
+            compile(expression, field + ".expression", problems);
+        }
+    }
+
+    /** Older servers did not compile selectors, and their classes must stay writable. */
+    private static boolean isStored(JsonNode selector, JsonNode before) {
+        return Fields.at(before, "spec", "selectors").valueStream().anyMatch(selector::equals);
+    }
+
+    private static void compile(String expression, String field, Problems problems) {
+        try {
+            if (DeviceSelector.compile(expression).isTooComplex()) {
+                problems.forbidden(field, "too complex, exceeds cost limit");
+            }
+        } catch (IllegalArgumentException e) {
+            problems.invalid(field, expression, e.getMessage());
         }
     }
 

@@ -51,6 +51,7 @@ public final class DeviceRules {
                                         "spec.devices",
                                         problems))
                 .checkUpdate(specStays("ResourceClaimSpec"))
+                .onStatusUpdate(DeviceStatusCheck::dropDeallocated)
                 .checkStatusUpdate(DeviceStatusCheck::status)
                 .build();
     }

@@ -10,6 +10,7 @@ import io.trireme.api.kinds.storage.VolumeSourceCheck;
 import io.trireme.api.names.IpRange;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.HashSet;
@@ -31,10 +32,7 @@ final class DeviceStatusCheck {
     static void status(ObjectNode object, ObjectNode before, Problems problems) {
         var status = object.path("status");
         users(status, problems);
-        var allocated = new HashSet<List<String>>();
-        Fields.objects(status, "allocation", "devices", "results")
-                .forEach(result -> allocated.add(identity(result)));
-        devices(status, allocated, problems);
+        devices(status, allocated(object), problems);
         boolean hasUsers = !Fields.empty(status, "reservedFor");
         boolean hasAllocation = Fields.has(status, "allocation");
         if (hasUsers && !hasAllocation) {
@@ -59,6 +57,25 @@ final class DeviceStatusCheck {
         } else if (hasAllocation) {
             allocation(allocation, RequestNames.of(Fields.at(object, "spec", "devices")), problems);
         }
+    }
+
+    /** Removes what drivers reported about the devices that this update deallocates. */
+    static void dropDeallocated(ObjectNode object, ObjectNode before) {
+        if (Fields.at(object, "status", "devices") instanceof ArrayNode devices) {
+            var deallocated = allocated(before);
+            deallocated.removeAll(allocated(object));
+            devices.removeIf(device -> deallocated.contains(identity(device)));
+            if (devices.isEmpty()) {
+                object.withObjectProperty("status").remove("devices");
+            }
+        }
+    }
+
+    private static Set<List<String>> allocated(JsonNode claim) {
+        var allocated = new HashSet<List<String>>();
+        Fields.objects(claim, "status", "allocation", "devices", "results")
+                .forEach(result -> allocated.add(identity(result)));
+        return allocated;
     }
 
     private static void users(JsonNode status, Problems problems) {
