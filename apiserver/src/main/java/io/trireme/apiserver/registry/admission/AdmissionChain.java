@@ -65,6 +65,7 @@ public final class AdmissionChain {
                         runtimeClass::validate,
                         new CertificatePolicy(authorizer),
                         new DeviceAdminAccess(live),
+                        new ClaimStatusAccess(authorizer),
                         new PodResize(reader, live)),
                 reviewers);
     }

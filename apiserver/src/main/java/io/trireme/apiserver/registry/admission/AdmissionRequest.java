@@ -68,6 +68,11 @@ public record AdmissionRequest(
     public interface Options {
         boolean dryRun();
 
+        /** Whether the request's verb is patch, which the operation does not show. */
+        default boolean isPatch() {
+            return false;
+        }
+
         /** The options object of Kubernetes, such as CreateOptions. */
         ObjectNode tree();
     }

@@ -66,10 +66,25 @@ public record WriteOptions(
     }
 
     /** Admission sees a patch as the create or update that it results in. */
-    WriteOptions forAdmission(AdmissionRequest.Operation operation) {
+    AdmissionRequest.Options forAdmission(AdmissionRequest.Operation operation) {
         String seen =
                 operation == AdmissionRequest.Operation.CREATE ? "CreateOptions" : "UpdateOptions";
-        return new WriteOptions(seen, dryRun, fieldManager, fieldValidation, false);
+        return new Admitted(
+                new WriteOptions(seen, dryRun, fieldManager, fieldValidation, false),
+                kind.equals("PatchOptions"));
+    }
+
+    private record Admitted(WriteOptions seen, boolean isPatch)
+            implements AdmissionRequest.Options {
+        @Override
+        public boolean dryRun() {
+            return seen.dryRun();
+        }
+
+        @Override
+        public ObjectNode tree() {
+            return seen.tree();
+        }
     }
 
     @Override
