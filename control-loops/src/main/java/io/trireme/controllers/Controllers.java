@@ -41,10 +41,12 @@ import io.trireme.controllers.nodelifecycle.NodeLifecycleLoop;
 import io.trireme.controllers.podgc.PodGcLoop;
 import io.trireme.controllers.replicaset.ReplicaSetLoop;
 import io.trireme.controllers.replicationcontroller.ReplicationControllerLoop;
+import io.trireme.controllers.resourceclaim.ResourceClaimLoop;
 import io.trireme.controllers.resourcequota.ResourceQuotaLoop;
 import io.trireme.controllers.rootca.RootCaLoop;
 import io.trireme.controllers.serviceaccount.ServiceAccountLoop;
 import io.trireme.controllers.statefulset.StatefulSetLoop;
+import io.trireme.controllers.tainteviction.DeviceTaintEvictionLoop;
 import io.trireme.controllers.tainteviction.TaintEvictionLoop;
 import io.trireme.controllers.ttl.TtlLoop;
 import io.trireme.controllers.ttlafterfinished.TtlAfterFinishedLoop;
@@ -215,6 +217,14 @@ final class Controllers {
                             p ->
                                     EphemeralVolumeLoop.of(
                                             p.caches(), p.informers(), p.workers(), p.metrics())),
+                    new Entry(
+                            ResourceClaimLoop.NAME,
+                            p -> ResourceClaimLoop.of(p.informers(), p.workers(), p.metrics())),
+                    new Entry(
+                            DeviceTaintEvictionLoop.NAME,
+                            p ->
+                                    DeviceTaintEvictionLoop.of(
+                                            p.informers(), p.workers(), p.metrics())),
                     new Entry(
                             AttachDetachLoop.NAME,
                             p ->

@@ -84,7 +84,7 @@ class SchedulerTest {
     void newLeaderWaitsUntilItsInformerShowsEarlierBindings() throws InterruptedException {
         server.add(node("node-1"));
         server.add(pod("waiting"));
-        var lagging = new LaggingPodWatch(server);
+        var lagging = new LaggingWatch(server, "pods");
         var client = new ApiClient(lagging);
         var random = new Random(1);
         try (var informers = new SharedInformers(client, random, new MetricRegistry())) {

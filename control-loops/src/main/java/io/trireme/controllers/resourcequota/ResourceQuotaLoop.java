@@ -2,7 +2,6 @@ package io.trireme.controllers.resourcequota;
 
 import com.codahale.metrics.MetricRegistry;
 
-import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -22,6 +21,7 @@ import io.trireme.client.informer.RequiredInformers;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.controllers.cache.MetadataCaches;
+import io.trireme.controllers.device.ResourceClaim;
 import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.OwnerWrites;
@@ -113,13 +113,7 @@ public final class ResourceQuotaLoop {
         whole.put(
                 new GroupResource("resource.k8s.io", "resourceclaims"),
                 // Servers before Kubernetes 1.34 have none.
-                informers.optional(
-                        new ResourceType<>(
-                                GenericKubernetesResource.class,
-                                "resource.k8s.io",
-                                "v1",
-                                "resourceclaims",
-                                true)));
+                informers.optional(ResourceType.of(ResourceClaim.class)));
         return whole;
     }
 

@@ -27,21 +27,25 @@ sealed interface EvictionPlan {
      * @param seen when the taints were first seen with this pod, for taints that carry no time
      */
     static EvictionPlan of(Pod pod, List<Taint> taints, Instant seen, Timeline time) {
+        return of(
+                Tolerations.of(pod), pod.getMetadata().getCreationTimestamp(), taints, seen, time);
+    }
+
+    /**
+     * @param start the timestamp before which no toleration's seconds count
+     */
+    static EvictionPlan of(
+            List<Toleration> all, String start, List<Taint> taints, Instant seen, Timeline time) {
         Optional<Instant> earliest = Optional.empty();
         for (Taint taint : taints) {
             if (!"NoExecute".equals(taint.getEffect())) {
                 continue;
             }
             Instant added = Timestamps.parse(taint.getTimeAdded()).map(time::steady).orElse(seen);
-            Instant created =
-                    Timestamps.parse(pod.getMetadata().getCreationTimestamp())
-                            .map(time::steady)
-                            .orElse(seen);
+            Instant created = Timestamps.parse(start).map(time::steady).orElse(seen);
             Instant since = created.isAfter(added) ? created : added;
             List<Toleration> tolerations =
-                    Tolerations.of(pod).stream()
-                            .filter(one -> Tolerations.tolerates(one, taint))
-                            .toList();
+                    all.stream().filter(one -> Tolerations.tolerates(one, taint)).toList();
             if (tolerations.isEmpty()) {
                 return new Leave(since);
             }

@@ -29,7 +29,7 @@ final class ProfileReader {
     private static final String ALL = "*";
     private static final String FIT = "NodeResourcesFit";
 
-    /** Its arguments are timeouts of device allocation, which Trireme does not do. */
+    /** Its {@code filterTimeout} is ignored: a budget of steps bounds the search for devices. */
     private static final String DYNAMIC_RESOURCES = "DynamicResources";
 
     private final PluginRegistry registry;
@@ -198,10 +198,9 @@ final class ProfileReader {
                 throw config.invalid("name", "plugin \"" + name + "\" is configured twice");
             }
         }
-        if (arguments.containsKey(DYNAMIC_RESOURCES)) {
-            arguments.get(DYNAMIC_RESOURCES).remove(List.of("filterTimeout", "bindingTimeout"));
-            log.atInfo().log(
-                    "scheduler-config has timeouts of DynamicResources, which do not apply");
+        if (arguments.containsKey(DYNAMIC_RESOURCES)
+                && arguments.get(DYNAMIC_RESOURCES).remove("filterTimeout") != null) {
+            log.atInfo().log("scheduler-config has a filterTimeout, which does not apply");
         }
         if (!ignoredResources.isEmpty()) {
             ObjectNode fit =

@@ -47,6 +47,11 @@ final class ProfileHandle implements Handle {
     }
 
     @Override
+    public <T> T shared(Class<T> type, Supplier<T> factory) {
+        return type.cast(shared.pluginState().computeIfAbsent(type, _ -> factory.get()));
+    }
+
+    @Override
     public Snapshot snapshot() {
         return shared.cache();
     }

@@ -66,7 +66,8 @@ public final class SchedulerCore {
                         policy.extenders(),
                         cache,
                         nominations,
-                        new ConcurrentHashMap<>());
+                        new ConcurrentHashMap<>(),
+                        new HashMap<>());
         for (Profile profile : policy.profiles()) {
             var framework = new Framework(profile, registry, shared);
             frameworks.put(profile.schedulerName(), framework);

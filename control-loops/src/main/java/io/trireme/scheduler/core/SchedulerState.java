@@ -15,4 +15,5 @@ record SchedulerState(
         List<Extender> extenders,
         ClusterCache cache,
         Nominations nominations,
-        Map<String, PermitWait> permitWaits) {}
+        Map<String, PermitWait> permitWaits,
+        Map<Class<?>, Object> pluginState) {}

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.trireme.api.pod.Amounts;
 import io.trireme.api.pod.NodeSelectors;
 import io.trireme.api.pod.Tolerations;
+import io.trireme.controllers.device.PodResourceClaims;
 import io.trireme.scheduler.framework.HostPort;
 import io.trireme.scheduler.framework.NodeInfo;
 import io.trireme.scheduler.framework.PodInfo;
@@ -42,6 +43,9 @@ final class Remedies {
                     .map(gate -> "remove the scheduling gate " + gate.getName())
                     .toList();
         }
+        if (rejection.plugin().equals("DynamicResources")) {
+            return resourceClaims();
+        }
         return rejection.plugin().startsWith("Volume") ? claims("check") : List.of();
     }
 
@@ -58,10 +62,28 @@ final class Remedies {
             case "VolumeBinding", "VolumeZone" ->
                     claims("the node must be able to reach a volume for");
             case "VolumeRestrictions" -> claims("no other pod may hold");
+            case "DynamicResources" ->
+                    Stream.concat(
+                                    resourceClaims().stream(),
+                                    Stream.of(
+                                            "compare with the devices in: kubectl get resourceslices -o yaml"))
+                            .toList();
             case "NodeVolumeLimits" ->
                     List.of("detach a volume from the node, or raise the limit in its CSINode");
             default -> List.of();
         };
+    }
+
+    private List<String> resourceClaims() {
+        if (!PodResourceClaims.ungenerated(pod.pod()).isEmpty()) {
+            return List.of("see the pod's FailedResourceClaimCreation Events");
+        }
+        return PodResourceClaims.all(pod.pod()).stream()
+                .map(
+                        key ->
+                                "kubectl describe resourceclaim %s -n %s"
+                                        .formatted(key.name(), key.namespace()))
+                .toList();
     }
 
     /** The fraction of the pod's CPU and memory that the node lacks, for ranking nodes. */

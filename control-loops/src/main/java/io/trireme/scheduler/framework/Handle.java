@@ -8,6 +8,7 @@ import io.trireme.client.informer.RequiredInformers;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The scheduler as the plugins of one profile see it. */
@@ -22,6 +23,9 @@ public interface Handle {
 
     /** For a plugin's factory only. No pod is scheduled before these informers have synced. */
     RequiredInformers informers();
+
+    /** For a plugin's factory only: the one instance of a type that all profiles share. */
+    <T> T shared(Class<T> type, Supplier<T> factory);
 
     Snapshot snapshot();
 

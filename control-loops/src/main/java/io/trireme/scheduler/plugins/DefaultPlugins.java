@@ -41,7 +41,7 @@ public final class DefaultPlugins {
                         plugin(TaintToleration.class, 3, (_, _) -> new TaintToleration()),
                         plugin(NodeAffinity.class, 2, (args, _) -> new NodeAffinity(args)),
                         plugin(NodePorts.class, (_, _) -> new NodePorts()),
-                        plugin(NodeResourcesFit.class, (args, _) -> new NodeResourcesFit(args)),
+                        plugin(NodeResourcesFit.class, NodeResourcesFit::new),
                         plugin(
                                 VolumeRestrictions.class,
                                 (_, handle) -> new VolumeRestrictions(handle)),
@@ -50,7 +50,7 @@ public final class DefaultPlugins {
                         plugin(VolumeZone.class, (_, handle) -> new VolumeZone(handle)),
                         plugin(PodTopologySpread.class, 2, PodTopologySpread::new),
                         plugin(InterPodAffinity.class, 2, InterPodAffinity::new),
-                        plugin(DynamicResources.class, (_, _) -> new DynamicResources()),
+                        plugin(DynamicResources.class, 2, DynamicResources::new),
                         plugin(DefaultPreemption.class, DefaultPreemption::new),
                         plugin(
                                 NodeResourcesBalancedAllocation.class,

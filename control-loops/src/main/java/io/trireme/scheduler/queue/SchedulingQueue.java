@@ -2,6 +2,7 @@ package io.trireme.scheduler.queue;
 
 import io.trireme.api.pod.Amounts;
 import io.trireme.client.ObjectKey;
+import io.trireme.controllers.device.PodResourceClaims;
 import io.trireme.scheduler.framework.ClusterEvent;
 import io.trireme.scheduler.framework.Plugin;
 import io.trireme.scheduler.framework.PodInfo;
@@ -70,7 +71,10 @@ public final class SchedulingQueue {
         parked = new ParkedPods(observer);
     }
 
-    /** Adds a pod or replaces its state. A change of its spec or labels retries a parked pod. */
+    /**
+     * Adds a pod or replaces its state. A change of its spec, labels or generated claims retries a
+     * parked pod.
+     */
     public void put(PodInfo pod, QueuePlugins profile) {
         QueuedPod entry = pods.get(pod.key());
         if (entry == null) {
@@ -80,7 +84,9 @@ public final class SchedulingQueue {
         } else if (entry.place == Place.UNSCHEDULABLE || entry.place == Place.GATED) {
             boolean changed =
                     !entry.pod.spec().equals(pod.spec())
-                            || !entry.pod.labels().equals(pod.labels());
+                            || !entry.pod.labels().equals(pod.labels())
+                            || !PodResourceClaims.statuses(entry.pod.pod())
+                                    .equals(PodResourceClaims.statuses(pod.pod()));
             entry.pod = pod;
             if (changed) {
                 enqueue(entry, "UnschedulablePodUpdate");

@@ -2,6 +2,7 @@ package io.trireme.scheduler.plugins;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -13,9 +14,12 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.codec.YamlTrees;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClient;
+import io.trireme.client.ApiTransport;
 import io.trireme.client.DeleteOptions;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.testing.FakeApiServer;
+import io.trireme.controllers.device.ResourceClaim;
+import io.trireme.controllers.device.TestDevices;
 import io.trireme.election.ElectionConfig;
 import io.trireme.scheduler.Scheduler;
 import io.trireme.scheduler.SchedulerConfig;
@@ -94,12 +98,16 @@ final class PluginCluster implements AutoCloseable {
     }
 
     void start(UnaryOperator<SchedulerConfig> settings) {
+        start(settings, server);
+    }
+
+    void start(UnaryOperator<SchedulerConfig> settings, ApiTransport transport) {
         var election = ElectionConfig.of("kube-system", SchedulerConfig.LEASE, "s" + ++starts);
         scheduler =
                 Optional.of(
                         Scheduler.open(
                                 settings.apply(SchedulerConfig.of(election)),
-                                client(),
+                                new ApiClient(transport),
                                 InstantSource.system(),
                                 new SplittableRandom(starts),
                                 new MetricRegistry()));
@@ -131,6 +139,26 @@ final class PluginCluster implements AutoCloseable {
 
     void awaitOutcome(String name, String expected) {
         eventually(() -> assertEquals(expected, outcome(name)));
+    }
+
+    void awaitMessage(String name, String part) {
+        eventually(() -> assertTrue(outcome(name).contains(part), outcome(name)));
+    }
+
+    /** Adds a pod and its ResourceClaim under one name. */
+    void addClaiming(String name, String devices) {
+        add(TestDevices.claim(name, devices), claiming(name));
+    }
+
+    static Pod claiming(String name) {
+        return pod(name, 0, "resourceClaims: [{name: a, resourceClaimName: " + name + "}]");
+    }
+
+    ResourceClaim storedClaim(String name) {
+        return server.stored(ResourceClaim.class).stream()
+                .filter(claim -> claim.name().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Ends a pod, as its kubelet does. */

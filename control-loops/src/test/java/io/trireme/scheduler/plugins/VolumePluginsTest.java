@@ -328,17 +328,6 @@ class VolumePluginsTest {
         cluster.awaitOutcome("p", node);
     }
 
-    @Test
-    void podWithResourceClaimsStaysPending() {
-        cluster.add(pod("p", 1, "resourceClaims: [{name: gpu, resourceClaimName: gpu}]"));
-        cluster.start();
-
-        cluster.awaitOutcome(
-                "p",
-                NONE
-                        + "pod has spec.resourceClaims, but this scheduler does not support dynamic resource allocation.");
-    }
-
     private String outcome(String pod) {
         return cluster.outcome(pod).replaceFirst("\\. no new claims.*", "");
     }

@@ -6,7 +6,10 @@ import static io.trireme.scheduler.framework.ClusterEvent.Action.UPDATE;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.pod.Amounts;
+import io.trireme.controllers.device.DeviceClass;
+import io.trireme.scheduler.framework.ClusterEvent.Action;
 import io.trireme.scheduler.framework.CycleState;
+import io.trireme.scheduler.framework.Handle;
 import io.trireme.scheduler.framework.NodeInfo;
 import io.trireme.scheduler.framework.Plugin;
 import io.trireme.scheduler.framework.PluginArguments;
@@ -15,6 +18,7 @@ import io.trireme.scheduler.framework.PreFilterResult;
 import io.trireme.scheduler.framework.QueueingHint;
 import io.trireme.scheduler.framework.Resources;
 import io.trireme.scheduler.framework.Status;
+import io.trireme.scheduler.plugins.dynamicresources.ExtendedResources;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +35,10 @@ public final class NodeResourcesFit
     private final Set<String> ignoredResources;
     private final Set<String> ignoredGroups;
     private final ScoringStrategy strategy;
+    private final ExtendedResources fromClasses;
 
-    public NodeResourcesFit(PluginArguments arguments) {
+    public NodeResourcesFit(PluginArguments arguments, Handle handle) {
+        fromClasses = ExtendedResources.of(handle);
         ignoredResources = Set.copyOf(arguments.strings("ignoredResources"));
         ignoredGroups = Set.copyOf(arguments.strings("ignoredResourceGroups"));
         if (ignoredGroups.stream().anyMatch(group -> group.contains("/"))) {
@@ -67,8 +73,10 @@ public final class NodeResourcesFit
                         used.ephemeralStorage(),
                         total.ephemeralStorage());
         if (!wanted.scalars().isEmpty()) {
+            Map<String, String> classes = fromClasses.requestedBy(pod);
             for (String name : wanted.scalars().keySet()) {
-                if (!isIgnored(name)) {
+                boolean needsClaim = classes.containsKey(name) && total.amount(name) == 0;
+                if (!isIgnored(name) && !needsClaim) {
                     status =
                             check(
                                     status,
@@ -120,13 +128,15 @@ public final class NodeResourcesFit
 
     @Override
     public Object signature(PodInfo pod) {
-        return List.of(pod.requests(), pod.nonZeroRequests());
+        return List.of(pod.requests(), pod.nonZeroRequests(), fromClasses.requestedBy(pod));
     }
 
     @Override
     public List<QueueingHint<?>> queueingHints() {
         return List.of(
                 QueueingHint.on(Pod.class, DELETE),
+                QueueingHint.on(DeviceClass.class, Action.values())
+                        .when((pod, _) -> !fromClasses.requestedBy(pod).isEmpty()),
                 QueueingHint.on(Pod.class, UPDATE)
                         .when((_, event) -> event.changes(pod -> PodInfo.of(pod).requests())),
                 QueueingHint.on(Node.class, UPDATE)

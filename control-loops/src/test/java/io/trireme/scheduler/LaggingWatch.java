@@ -9,12 +9,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.Semaphore;
 
-/** A transport whose pod watches deliver nothing while the gate is held. */
-final class LaggingPodWatch implements ApiTransport {
-    final Semaphore gate = new Semaphore(1);
+/** A transport whose watches of one resource deliver nothing while the gate is held. */
+public final class LaggingWatch implements ApiTransport {
+    public final Semaphore gate = new Semaphore(1);
     private final ApiTransport next;
+    private final String resource;
 
-    LaggingPodWatch(ApiTransport next) {
+    public LaggingWatch(ApiTransport next, String resource) {
+        this.resource = resource;
         this.next = next;
     }
 
@@ -26,7 +28,9 @@ final class LaggingPodWatch implements ApiTransport {
     @Override
     public ApiStream stream(ApiCall call) throws InterruptedException {
         ApiStream stream = next.stream(call);
-        return call.pathAndQuery().contains("/pods?") ? new Gated(stream, gate) : stream;
+        return call.pathAndQuery().contains("/" + resource + "?")
+                ? new Gated(stream, gate)
+                : stream;
     }
 
     @Override
