@@ -19,9 +19,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.trireme.api.pod.PodStates;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
@@ -30,6 +32,8 @@ import io.trireme.controllers.device.PodResourceClaims;
 import io.trireme.controllers.device.ResourceClaim;
 import io.trireme.controllers.device.ResourceSlice;
 import io.trireme.scheduler.explain.Explainer;
+import io.trireme.scheduler.framework.Profile;
+import io.trireme.scheduler.framework.SchedulerPolicy;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
@@ -210,10 +214,31 @@ class DynamicResourcesTest {
                     ResourceClaim claim = cluster.storedClaim("p");
                     assertTrue(claim.allocated() && !claim.status().has("devices"));
                 });
-        cluster.awaitMessage("p", "device binding failed for claim p");
+        eventually(
+                () ->
+                        assertTrue(
+                                cluster.server().stored(Event.class).stream()
+                                        .anyMatch(
+                                                event ->
+                                                        event.getMessage()
+                                                                .contains(
+                                                                        "device binding failed for claim p"))));
+        assertEquals("", PodStates.node(cluster.stored("p")));
 
         patchStatus("p", report + "Up}]}]");
         cluster.awaitOutcome("p", "n1");
+    }
+
+    @Test
+    void bindingThatTheDriverNeverConfirmsTimesOut() {
+        addTwoNodes("{name: a, bindingConditions: [Up], bindingFailureConditions: [Down]}", "");
+        cluster.addClaiming("p", ONE_GPU);
+        Profile all = DefaultPlugins.registry().defaultProfile(Profile.DEFAULT_NAME);
+        var arguments = Map.of("DynamicResources", tree("bindingTimeout: 1ms"));
+        var profile = new Profile(all.schedulerName(), all.plugins(), all.weights(), arguments, 0);
+        cluster.start(config -> config.withPolicy(SchedulerPolicy.of(profile)));
+
+        cluster.awaitMessage("p", "device binding timed out for claim p");
     }
 
     /** Without a bound, each of these searches would visit 2^31 subsets. */
@@ -255,11 +280,10 @@ class DynamicResourcesTest {
         cluster.start();
         cluster.awaitMessage("p", "Insufficient " + resource);
 
-        cluster.add(
-                gpuClass("extendedResourceName: d.io/gpu"),
-                object(Pod.class, "q", "priority: -1, " + spec));
+        cluster.add(gpuClass("extendedResourceName: d.io/gpu"));
         cluster.awaitOutcome("p", "n1");
         assertEquals("container-0-request-0=a", devicesOf(extendedClaim("p")));
+        cluster.add(object(Pod.class, "q", spec));
         cluster.awaitMessage("q", "too few free devices");
 
         cluster.add(offering(resource));
