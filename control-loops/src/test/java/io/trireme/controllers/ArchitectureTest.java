@@ -62,6 +62,7 @@ class ArchitectureTest {
                             ROOT + ".workload",
                             ROOT + ".cache",
                             ROOT + ".history",
+                            ROOT + ".device",
                             ROOT + ".service",
                             ROOT + ".volume")
                     .should()
@@ -100,6 +101,7 @@ class ArchitectureTest {
                             ROOT + ".localvolume",
                             ROOT + ".volumebinding",
                             ROOT + ".volumeprotection",
+                            ROOT + ".resourceclaim",
                             ROOT + ".ephemeralvolume");
 
     @ArchTest

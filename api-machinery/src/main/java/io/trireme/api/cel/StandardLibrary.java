@@ -1,7 +1,5 @@
 package io.trireme.api.cel;
 
-import static io.trireme.api.kinds.Fields.text;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;

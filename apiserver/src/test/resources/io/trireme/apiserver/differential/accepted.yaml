@@ -34,7 +34,7 @@ skipped:
 - reason: An empty string gets the field's default.
   request: '":""'
   response: '(Unsupported|Invalid) value: \\"\\"'
-- reason: Device selectors are not compiled.
+- reason: The messages of CEL for device selectors differ.
   response: selectors\[\d+\]\.cel\.expression
 - reason: These annotations have no effect, and are not validated.
   response: AvoidPods|scheduler.alpha.kubernetes.io/t|mount-options. Forbidden

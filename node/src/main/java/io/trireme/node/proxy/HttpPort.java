@@ -20,7 +20,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.trireme.client.json.ObjectCodec;
 
 import org.slf4j.Logger;
@@ -30,6 +29,8 @@ import tools.jackson.databind.JsonNode;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -37,13 +38,15 @@ import java.util.function.Function;
  */
 final class HttpPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpPort.class);
-    private static final int IDLE_SECONDS_MAX = 10;
+    private static final int OPEN_SECONDS_MAX = 10;
+    private static final int CONNECTIONS_MAX = 256;
 
     private final EventLoopGroup eventLoops;
     private final InetSocketAddress address;
     private final Function<String, FullHttpResponse> responder;
     private Optional<Channel> listener = Optional.empty();
     private boolean reported;
+    private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
 
     /**
      * @param responder takes the request's path; runs on an event loop
@@ -116,14 +119,34 @@ final class HttpPort implements AutoCloseable {
                         new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel channel) {
-                                channel.pipeline()
-                                        .addLast(
-                                                new ReadTimeoutHandler(IDLE_SECONDS_MAX),
-                                                new HttpServerCodec(),
-                                                new Handler());
+                                serve(channel);
                             }
                         })
                 .bind(address);
+    }
+
+    /** Anyone can connect, and the kubelet needs the process' descriptors too. */
+    private void serve(Channel channel) {
+        if (!connections.tryAcquire()) {
+            var _ = channel.close();
+            return;
+        }
+        var limit =
+                channel.eventLoop()
+                        .schedule(
+                                () -> {
+                                    var _ = channel.close();
+                                },
+                                OPEN_SECONDS_MAX,
+                                TimeUnit.SECONDS);
+        var _ =
+                channel.closeFuture()
+                        .addListener(
+                                _ -> {
+                                    limit.cancel(false);
+                                    connections.release();
+                                });
+        channel.pipeline().addLast(new HttpServerCodec(), new Handler());
     }
 
     private final class Handler extends SimpleChannelInboundHandler<HttpObject> {

@@ -27,6 +27,8 @@ import io.trireme.scheduler.framework.QueueingHint;
 import io.trireme.scheduler.framework.Scores;
 import io.trireme.scheduler.framework.Status;
 
+import org.slf4j.LoggerFactory;
+
 import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
@@ -81,13 +83,17 @@ public final class DynamicResources
         binder = new ClaimBinder(handle, claims, pending, bindingTimeout(arguments));
     }
 
+    /** An invalid value only warns, because released configuration files may have one. */
     private static Duration bindingTimeout(PluginArguments arguments) {
-        return Durations.parse(arguments.string("bindingTimeout", "10m"))
-                .filter(Duration::isPositive)
-                .orElseThrow(
-                        () ->
-                                arguments.invalid(
-                                        "bindingTimeout", "must be a duration such as 10m"));
+        Optional<Duration> given =
+                Durations.parse(arguments.field("bindingTimeout").asString(""))
+                        .filter(Duration::isPositive);
+        if (given.isEmpty() && arguments.has("bindingTimeout")) {
+            LoggerFactory.getLogger(DynamicResources.class)
+                    .warn(
+                            "bindingTimeout of DynamicResources is not a positive duration; using 10m");
+        }
+        return given.orElse(Duration.ofMinutes(10));
     }
 
     @Override

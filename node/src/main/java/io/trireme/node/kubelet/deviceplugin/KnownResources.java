@@ -1,9 +1,9 @@
 package io.trireme.node.kubelet.deviceplugin;
 
+import io.trireme.api.io.Durable;
 import io.trireme.api.names.Names;
 import io.trireme.api.text.GoText;
 import io.trireme.node.kubelet.plugin.RegistrationException;
-import io.trireme.serving.Durable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,9 +2,7 @@ package io.trireme.node.kubelet.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
-
+import io.trireme.api.cache.LruMaps;
 import io.trireme.client.json.MalformedObjectException;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.node.cri.v1.Cri;
@@ -21,6 +19,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -42,8 +41,7 @@ final class CredentialProvider {
     private final CredentialProviderConfig config;
     private final Duration timeout;
     private final Commands commands;
-    private final Cache<String, Response> cache =
-            CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
+    private final Map<String, Response> cache = LruMaps.atMost(CACHED_MAX);
 
     /** One run at a time, so that pods which start together share its response. */
     private final Semaphore running = new Semaphore(1, true);
@@ -74,7 +72,7 @@ final class CredentialProvider {
 
     private Optional<Response> findCached(ImageReference image) {
         return Stream.of(image.name(), image.registry(), GLOBAL)
-                .map(cache::getIfPresent)
+                .map(cache::get)
                 .filter(response -> response != null && !response.expiry().passed())
                 .findFirst();
     }

@@ -1,7 +1,7 @@
 package io.trireme.node.kubelet.plugin;
 
+import io.trireme.api.io.Durable;
 import io.trireme.client.json.ObjectCodec;
-import io.trireme.serving.Durable;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,8 +86,7 @@ public final class PodRecords<T> {
                 Durable.sync(directory);
                 byPod.remove(podUid);
             } else {
-                Path temporary = directory.resolve(fileName + ".new");
-                Durable.replace(Files.write(temporary, ObjectCodec.write(records)), file);
+                Durable.write(file, ObjectCodec.write(records));
                 byPod.put(podUid, List.copyOf(records));
             }
         } catch (IOException e) {

@@ -61,7 +61,8 @@ final class DeviceNode implements AutoCloseable {
 
     /** Returns the reason for which the pod waits, without its preamble, or an empty string. */
     String prepare(Pod pod) throws InterruptedException {
-        return devices.prepare(pod, new RuntimeInfo("containerd", containerd, false, null))
+        return devices.prepare(
+                        pod, new RuntimeInfo("containerd", containerd, false, null, List.of()))
                 .map(problem -> problem.message().split(": ", 2)[1])
                 .orElse("");
     }
