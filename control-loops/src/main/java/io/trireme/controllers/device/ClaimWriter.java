@@ -40,7 +40,10 @@ public final class ClaimWriter {
     /** Allocates and reserves in one write, so the pod's end always frees the devices. */
     public ResourceClaim allocate(ResourceClaim claim, JsonNode allocation, Pod pod)
             throws InterruptedException {
-        return patchStatus(claim, withConsumer(claim, pod).set("allocation", allocation));
+        // A merge patch would drop the nulls in opaque parameters.
+        var allocated = ResourceClaim.of(claim.getMetadata(), claim.spec());
+        allocated.status = withConsumer(claim, pod).set("allocation", allocation);
+        return claims.updateStatus(allocated);
     }
 
     public ResourceClaim reserve(ResourceClaim claim, Pod pod) throws InterruptedException {

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * A reconciler whose attempts are recorded. Only failures of the control plane count. A rejection
  * of one object, as by a quota, validation or a policy, is for its owner to fix.
  */
-record TrackedReconciler<K>(Reconciler<K> reconciler, WorkProgress progress)
+public record TrackedReconciler<K>(Reconciler<K> reconciler, WorkProgress progress)
         implements Reconciler<K> {
     /** Only the message tells the authorizer's 403 from that of admission. */
     private static final Pattern UNAUTHORIZED = Pattern.compile("User \"[^\"]*\" cannot ");
@@ -36,7 +36,7 @@ record TrackedReconciler<K>(Reconciler<K> reconciler, WorkProgress progress)
         }
     }
 
-    private static boolean isControlPlaneFailure(ApiClientException e) {
+    public static boolean isControlPlaneFailure(ApiClientException e) {
         return e.code() >= 500
                 || e.code() == 401
                 || e.isTooManyRequests()

@@ -194,7 +194,7 @@ public final class SchedulerCore {
         try {
             return Optional.of(schedule(entry, start));
         } catch (PluginFailure e) {
-            return Optional.of(retry(entry, Status.error(e.getMessage()), start));
+            return Optional.of(retry(entry, e.status(), start));
         } catch (RuntimeException | Error e) {
             // One pod that cannot be handled must not keep the others from their nodes.
             log.atError()

@@ -19,7 +19,7 @@ public record Status(Code code, List<String> reasons, String plugin) {
         UNSCHEDULABLE("Unschedulable"),
         /** A rejection that preemption cannot resolve. */
         UNSCHEDULABLE_AND_UNRESOLVABLE("UnschedulableAndUnresolvable"),
-        /** From Permit: the pod waits for approval. */
+        /** From Permit: the pod waits for approval. From Filter: see {@link Status#postponed}. */
         WAIT("Wait"),
         /** From PreFilter or PreScore: omit Filter or Score. From Bind: ask the next plugin. */
         SKIP("Skip");
@@ -46,6 +46,14 @@ public record Status(Code code, List<String> reasons, String plugin) {
 
     public static Status unresolvable(String... reasons) {
         return new Status(Code.UNSCHEDULABLE_AND_UNRESOLVABLE, List.of(reasons), "");
+    }
+
+    /**
+     * From Filter: rejects the pod on all nodes until its backoff ends. It is no failure of the
+     * scheduler.
+     */
+    public static Status postponed(String reason) {
+        return new Status(Code.WAIT, List.of(reason), "");
     }
 
     public static Status error(String reason) {

@@ -99,6 +99,7 @@ class DynamicResourcesTest {
                 cluster.awaitOutcome(name, "n1");
             } else {
                 cluster.awaitMessage(name, text(step, "says"));
+                assertNoSchedulerError(name);
             }
             assertEquals(text(step, "gets"), devicesOf(cluster.storedClaim(name)), name);
         }
@@ -107,7 +108,7 @@ class DynamicResourcesTest {
     @Test
     void allocationNamesTheNodeAndCarriesOpaqueParametersUnchanged() {
         String opaque =
-                "opaque: {driver: d.io, parameters: {apiVersion: v1, kind: Pod, metadata: 7}}";
+                "opaque: {driver: d.io, parameters: {apiVersion: v1, kind: Pod, metadata: 7, x: null}}";
         cluster.add(
                 node("n1", 1), gpuClass("config: [{" + opaque + "}]"), slice("n1", "{name: a}"));
         cluster.addClaiming(
@@ -239,6 +240,7 @@ class DynamicResourcesTest {
         cluster.start(config -> config.withPolicy(SchedulerPolicy.of(profile)));
 
         cluster.awaitMessage("p", "device binding timed out for claim p");
+        assertNoSchedulerError("p");
     }
 
     /** Without a bound, each of these searches would visit 2^31 subsets. */
@@ -256,6 +258,7 @@ class DynamicResourcesTest {
         cluster.awaitOutcome("p0", "n2");
         cluster.awaitOutcome("small", "n1");
         cluster.awaitMessage("p3", " cost");
+        assertNoSchedulerError("p3");
     }
 
     @Test
@@ -384,6 +387,13 @@ class DynamicResourcesTest {
     private static String container(String name, String resource, int count) {
         return "{name: %s, image: i, resources: {requests: {%s: '%d'}}}"
                 .formatted(name, resource, count);
+    }
+
+    /** A lasting error would report the scheduler as stalled. */
+    private void assertNoSchedulerError(String pod) {
+        assertEquals(
+                "Unschedulable",
+                PodStates.condition(cluster.stored(pod), "PodScheduled").orElseThrow().getReason());
     }
 
     private void addTwoNodes(String first, String second) {

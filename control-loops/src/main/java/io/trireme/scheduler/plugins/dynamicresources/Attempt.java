@@ -138,10 +138,10 @@ final class Attempt {
                         Status.unresolvable(NO_DEVICES + ": " + reason);
             };
         } catch (ClaimException e) {
-            return Status.error(e.getMessage());
+            return Status.postponed(e.getMessage());
         } catch (SearchBudget.ExhaustedException _) {
             return budget.isThrottled() && picks.isEmpty()
-                    ? Status.error("the search for devices is costly and waits for its turn")
+                    ? Status.postponed("the search for devices is costly and waits for its turn")
                     : Status.unresolvable(NO_DEVICES + ": the search exceeds the cost limit");
         } finally {
             budget.endNode();

@@ -13,6 +13,7 @@ import io.trireme.client.retry.Backoff;
 import io.trireme.controllers.device.ClaimWriter;
 import io.trireme.controllers.device.PodResourceClaims;
 import io.trireme.controllers.device.ResourceClaim;
+import io.trireme.controllers.loop.TrackedReconciler;
 import io.trireme.controllers.workload.Finalizers;
 import io.trireme.scheduler.framework.Handle;
 import io.trireme.scheduler.framework.Status;
@@ -88,7 +89,13 @@ final class ClaimBinder {
             recordExtendedClaim(pod, attempt.demand.extended);
             awaitConditions(pod, reserved);
             return Status.SUCCESS;
-        } catch (ClaimException | ApiClientException | ApiUnreachableException e) {
+        } catch (ClaimException e) {
+            return Status.unresolvable(e.getMessage());
+        } catch (ApiClientException e) {
+            return TrackedReconciler.isControlPlaneFailure(e)
+                    ? Status.error(e.getMessage())
+                    : Status.unresolvable(e.getMessage());
+        } catch (ApiUnreachableException e) {
             return Status.error(e.getMessage());
         }
     }
