@@ -1,5 +1,6 @@
 package io.trireme.store.ratis.leader;
 
+import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.trireme.store.StoreException;
@@ -110,7 +111,9 @@ public final class ReadIndex {
         try {
             return question.index.get();
         } catch (ExecutionException e) {
-            throw new StoreException.Unavailable(e.getCause().getMessage(), e.getCause());
+            throw new StoreException.Unavailable(
+                    requireNonNullElse(e.getCause().getMessage(), e.getCause().toString()),
+                    e.getCause());
         }
     }
 
