@@ -24,8 +24,9 @@ final class OpenApi {
     }
 
     private static byte[] own() {
-        try (InputStream in = OpenApi.class.getResourceAsStream("trireme-openapi.json")) {
-            return requireNonNull(in, "trireme-openapi.json").readAllBytes();
+        try (InputStream in =
+                OpenApi.class.getResourceAsStream("/io/trireme/deploy/trireme-openapi.json")) {
+            return requireNonNull(in, "/io/trireme/deploy/trireme-openapi.json").readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
