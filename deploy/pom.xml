@@ -12,6 +12,8 @@
   <description>The trireme command, wiring of all roles, PKI, deployment files</description>
   <properties>
     <it.forks>2</it.forks>
+    <!-- Its unit tests generate many RSA keys, which is several times slower without that compiler. -->
+    <test.jit.level>4</test.jit.level>
     <!-- All jars that `./trireme` runs on are in lib/ of it; `./trireme build` makes a new one aside. -->
     <dist>${project.build.directory}/dist</dist>
   </properties>

@@ -54,7 +54,8 @@ final class ChaosCommandTest {
     void wrongFilesAreNamed() throws IOException {
         Path file = Files.writeString(directory.resolve("target.yaml"), "colour: red\n");
 
-        trireme.assertSaid(78, file + ": unknown key colour", "chaos", "run", "--target=" + file);
+        trireme.assertSaid(
+                78, file + ": unknown field \"colour\"", "chaos", "run", "--target=" + file);
         trireme.assertSaid(78, "not a writable directory", "chaos", "run", "--report=" + file);
     }
 
