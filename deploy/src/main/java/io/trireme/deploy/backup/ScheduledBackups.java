@@ -5,6 +5,7 @@ import io.trireme.apiserver.metrics.PrometheusText;
 import io.trireme.deploy.config.BackupSettings;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.store.Store;
+import io.trireme.store.ratis.files.DataDisk;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +55,7 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
     }
 
     public static ScheduledBackups start(ServerConfig config, Store store, InstantSource clock) {
-        var task = new BackupTask(config, store, path -> Files.getFileStore(path).getUsableSpace());
+        var task = new BackupTask(config, store, path -> DataDisk.space(path).freeBytes());
         var backups = new ScheduledBackups(config, task, clock);
         if (backups.interval.isPositive()) {
             backups.thread.start();

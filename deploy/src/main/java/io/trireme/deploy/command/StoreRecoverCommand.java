@@ -6,6 +6,7 @@ import io.trireme.store.backup.BackupFileException;
 import io.trireme.store.backup.BackupReader;
 import io.trireme.store.backup.BackupSummary;
 import io.trireme.store.ratis.SurvivingMember;
+import io.trireme.store.ratis.files.DataDisk;
 import io.trireme.store.ratis.files.DataFolderException;
 
 import picocli.CommandLine.Command;
@@ -83,7 +84,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
                     new WorkDirectory(
                             place,
                             content.stateBytes() + content.logBytes(),
-                            Files.getFileStore(place).getUsableSpace());
+                            DataDisk.space(place).freeBytes());
             explain(data, survivor, content, room);
             result.put("dryRun", restore.isDryRun())
                     .put("clusterId", survivor.clusterId())

@@ -41,7 +41,7 @@ class BackupsTest {
     @Test
     void backupLeavesTheStoreItsRoom() throws IOException {
         // All of it is needed, so that it has no room.
-        var scarce = new DataDisk(folder, Files.getFileStore(folder), Long.MAX_VALUE);
+        var scarce = new DataDisk(folder, folder, Long.MAX_VALUE);
         DataFolder data = DataFolder.open(config());
         try (var rows = RocksRows.open(data.state(), data.library(), StoreLimits.DEFAULT)) {
             var backups =

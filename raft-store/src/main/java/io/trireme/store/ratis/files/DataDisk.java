@@ -3,9 +3,9 @@ package io.trireme.store.ratis.files;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,10 +30,13 @@ public final class DataDisk {
             List.of("No space left on device", "Disk quota exceeded");
 
     private final Path folder;
-    private final FileStore disk;
+    private final Path disk;
     private final long roomMinBytes;
 
-    public DataDisk(Path folder, FileStore disk, long roomMinBytes) {
+    /**
+     * @param disk an existing directory on the disk
+     */
+    public DataDisk(Path folder, Path disk, long roomMinBytes) {
         this.folder = folder;
         this.disk = disk;
         this.roomMinBytes = roomMinBytes;
@@ -47,16 +50,18 @@ public final class DataDisk {
         while (!Files.exists(there) && there.getParent() != null) {
             there = there.getParent();
         }
-        try {
-            return new DataDisk(folder, Files.getFileStore(there), ROOM_MIN_BYTES);
-        } catch (IOException e) {
-            throw new DataFolderException("data directory " + folder + " cannot be used: " + e, e);
-        }
+        return new DataDisk(folder, there, ROOM_MIN_BYTES);
+    }
+
+    /** Unlike a FileStore, this also works in a chroot whose root is not a mount point. */
+    public static DiskSpace space(Path directory) throws IOException {
+        File file = directory.toRealPath().toFile();
+        return new DiskSpace(file.getUsableSpace(), file.getTotalSpace());
     }
 
     public DiskSpace space() {
         try {
-            return new DiskSpace(disk.getUsableSpace(), disk.getTotalSpace());
+            return space(disk);
         } catch (IOException e) {
             throw new UncheckedIOException("the disk of " + folder + " cannot be checked", e);
         }
@@ -112,11 +117,19 @@ public final class DataDisk {
         return FULL.stream().anyMatch(String.valueOf(cause.getMessage())::contains);
     }
 
+    private String name() {
+        try {
+            return Files.getFileStore(disk).toString();
+        } catch (IOException _) {
+            return "its file system"; // The mount table does not have it.
+        }
+    }
+
     private String sentence(DiskSpace space) {
         return "the disk of %s is full: %s has %d of %d MiB free%s; free up space there, no data is damaged"
                 .formatted(
                         folder,
-                        disk,
+                        name(),
                         space.freeBytes() >> 20,
                         space.sizeBytes() >> 20,
                         space.freeBytes() < roomMinBytes

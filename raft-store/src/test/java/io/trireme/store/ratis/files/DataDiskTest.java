@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.trireme.store.core.Invariant;
 import io.trireme.store.ratis.config.StoreConfig;
 import io.trireme.store.ratis.config.StoreLimits;
@@ -38,12 +40,49 @@ class DataDiskTest {
     }
 
     /** A disk of which all is needed, so that it has no room. */
-    private DataDisk scarce() throws IOException {
-        return new DataDisk(folder, Files.getFileStore(folder), Long.MAX_VALUE);
+    private DataDisk scarce() {
+        return new DataDisk(folder, folder, Long.MAX_VALUE);
     }
 
-    private DataDisk roomy() throws IOException {
-        return new DataDisk(folder, Files.getFileStore(folder), 0);
+    private DataDisk roomy() {
+        return new DataDisk(folder, folder, 0);
+    }
+
+    @Test
+    @Tag("root")
+    void spaceIsKnownInAChrootThatIsNoMountPoint() throws Exception {
+        String script =
+                """
+                for path in /*; do
+                  if [ -d "$path" ]; then mkdir "$0$path" && mount --rbind "$path" "$0$path"; fi
+                done
+                exec chroot "$0" "$@"
+                """;
+        var process =
+                new ProcessBuilder(
+                                "unshare",
+                                "--mount",
+                                "--propagation=private",
+                                "sh",
+                                "-ec",
+                                script,
+                                folder.toString(),
+                                System.getProperty("java.home") + "/bin/java",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                RootSize.class.getName())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+
+        assertEquals(0, process.waitFor(), output);
+        assertTrue(output.contains("size " + roomy().space().sizeBytes()), output);
+    }
+
+    static final class RootSize {
+        public static void main(String[] arguments) {
+            System.out.println("size " + DataDisk.of(Path.of("/")).space().sizeBytes());
+        }
     }
 
     @Test
@@ -90,6 +129,6 @@ class DataDiskTest {
         long size = roomy().space().sizeBytes();
         assertEquals(0, roomy().shortfallBytes(1));
         assertTrue(roomy().shortfallBytes(size + 1) > 0);
-        assertTrue(new DataDisk(folder, Files.getFileStore(folder), size).shortfallBytes(1) > 0);
+        assertTrue(new DataDisk(folder, folder, size).shortfallBytes(1) > 0);
     }
 }
