@@ -62,6 +62,9 @@ final class LeaseElection {
      */
     private final SequencedSet<String> ownIdentities = new LinkedHashSet<>();
 
+    /** The cause of a takeover that has not begun a term yet; a lost response repeats the write. */
+    private Optional<TakeoverCause> takeoverCause = Optional.empty();
+
     private final SentRenewals sent = new SentRenewals();
 
     private Optional<Fence> fence = Optional.empty();
@@ -125,6 +128,9 @@ final class LeaseElection {
             nextAttemptAt = lookAt - acquirableAt < 0 ? lookAt : acquirableAt;
             return new ElectionStep.Wait(nextAttemptAt);
         }
+        if (!holds()) {
+            takeoverCause = observed.takeoverCause();
+        }
         String identity = config.identity() + "_" + suffixes.get();
         ownIdentities.add(identity);
         if (ownIdentities.size() > OWN_IDENTITIES_MAX) {
@@ -133,7 +139,7 @@ final class LeaseElection {
         var taken =
                 observed.lease()
                         .map(lease -> LeaseRecords.taken(lease, config, identity, wallTime))
-                        .map(lease -> LeaseRecords.withCause(lease, observed.takeoverCause()))
+                        .map(lease -> LeaseRecords.withCause(lease, takeoverCause))
                         .orElseGet(() -> LeaseRecords.first(config, identity, wallTime));
         return new ElectionStep.Write(
                 taken, observed.lease().isEmpty(), now + patience.answerNanos());
@@ -341,6 +347,7 @@ final class LeaseElection {
                                 config.namespace(),
                                 config.leaseName(),
                                 answer.getMetadata().getResourceVersion()));
+        takeoverCause = Optional.empty();
         ownIdentities.removeIf(one -> !one.equals(observed.holder()));
         sent.forget();
         renewedAt = sentAt;
