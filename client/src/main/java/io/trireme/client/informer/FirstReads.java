@@ -3,22 +3,42 @@ package io.trireme.client.informer;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A limit on how many informers read their initial state at once. The informers of a process start
  * together, and these reads are expensive in a cold JVM. Without a limit they would delay
- * everything else in the process, including Lease renewals. After a timeout an informer proceeds
- * without a turn, so unreadable kinds do not block the others for long.
+ * everything else in the process, including Lease renewals. An informer proceeds without a turn
+ * only if no turn has ended for a while, so unreadable kinds do not block the others for long, and
+ * a slow machine keeps the limit.
  */
 public final class FirstReads {
     private static final int COUNT_MAX = 3;
-    private static final Duration WAIT_MAX = Duration.ofSeconds(10);
+    private static final Duration STALL_MAX = Duration.ofSeconds(10);
 
     private final Semaphore turns = new Semaphore(COUNT_MAX, true);
 
+    private final AtomicLong ended = new AtomicLong();
+    private final Duration stallMax;
+
+    public FirstReads() {
+        this(STALL_MAX);
+    }
+
+    FirstReads(Duration stallMax) {
+        this.stallMax = stallMax;
+    }
+
     /** Waits for a turn, which lasts until it is closed. */
     Turn take() throws InterruptedException {
-        return new Turn(turns.tryAcquire(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS));
+        long endedBefore;
+        do {
+            endedBefore = ended.get();
+            if (turns.tryAcquire(stallMax.toMillis(), TimeUnit.MILLISECONDS)) {
+                return new Turn(true);
+            }
+        } while (ended.get() != endedBefore);
+        return new Turn(false);
     }
 
     /** A turn, used by one thread. Closing it is idempotent. */
@@ -33,6 +53,7 @@ public final class FirstReads {
         public void close() {
             if (held) {
                 held = false;
+                ended.incrementAndGet();
                 turns.release();
             }
         }

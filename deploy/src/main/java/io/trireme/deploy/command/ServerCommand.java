@@ -82,6 +82,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        CarrierThreads.raiseToMinimum();
         var config = ServerConfig.load(file, overrides);
         requireResolvable("api-bind", config.apiBind());
         requireResolvable("api-advertise", config.apiAdvertise());
