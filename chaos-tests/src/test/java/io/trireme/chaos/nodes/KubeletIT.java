@@ -142,7 +142,6 @@ class KubeletIT {
         create(
                 "too-large",
                 "containers: [{name: main, BUSYBOX, resources: {requests: {cpu: '100000'}}}]");
-        create("user-namespace", "{hostUsers: false, containers: [{name: main, BUSYBOX}]}");
 
         assertEquals("StartError 128", awaitExit("bad-command"));
         assertEquals("OOMKilled 137", awaitExit("hungry"));
@@ -156,9 +155,31 @@ class KubeletIT {
                 awaitWaiting("missing-image", "ImagePullBackOff")
                         .startsWith(
                                 "Back-off pulling image \"localhost/trireme/missing:1\": ErrImagePull"));
-        awaitEvent(
-                "user-namespace",
-                "UnsupportedField: The pod cannot start: this kubelet does not support spec.hostUsers: false");
+    }
+
+    @Test
+    void podGetsAUserNamespaceOrDoesNotStart(RealNodes cluster, TestNamespace own)
+            throws Exception {
+        create(
+                "mapped",
+                "{hostUsers: false, containers: [{name: main, BUSYBOX, command: [sleep, '3600']}]}");
+
+        var handlers =
+                cluster.client()
+                        .nodes()
+                        .withName("node-1")
+                        .require()
+                        .getStatus()
+                        .getRuntimeHandlers();
+        if (handlers.stream().anyMatch(handler -> handler.getFeatures().getUserNamespaces())) {
+            own.awaitReady("mapped");
+            String map = own.exec("mapped", "cat", "/proc/self/uid_map");
+            assertTrue(map.matches("0 +[1-9]\\d+ +65536"), map);
+        } else {
+            awaitEvent(
+                    "mapped",
+                    "UnsupportedField: The pod cannot start: this kubelet does not support spec.hostUsers: false (needs containerd 2.0 and runc 1.2)");
+        }
     }
 
     @Test

@@ -87,12 +87,15 @@ final class SecurityContexts {
                         .setNoNewPrivs(Boolean.FALSE.equals(own.getAllowPrivilegeEscalation()))
                         .addAllSupplementalGroups(groups(shared))
                         .setSupplementalGroupsPolicy(groupsPolicy(shared))
-                        .addAllMaskedPaths(MASKED_PATHS)
-                        .addAllReadonlyPaths(READ_ONLY_PATHS)
                         .setSeccomp(
                                 either(own.getSeccompProfile(), shared.getSeccompProfile())
                                         .map(it -> seccomp(it, seccompDirectory))
                                         .orElse(profile("Unconfined", "")));
+        // Only a user namespace makes an unmasked /proc safe.
+        if (!"Unmasked".equals(own.getProcMount())
+                || !Boolean.FALSE.equals(pod.getSpec().getHostUsers())) {
+            context.addAllMaskedPaths(MASKED_PATHS).addAllReadonlyPaths(READ_ONLY_PATHS);
+        }
         setUser(context, pod, container, resolved.image());
         if (own.getCapabilities() != null) {
             context.setCapabilities(

@@ -6,7 +6,10 @@ import java.util.regex.Pattern;
 
 /** The optional abilities of a container runtime. One that lacks them ignores the request. */
 public record RuntimeFeatures(
-        boolean imageVolumes, boolean recursiveReadOnly, boolean supplementalGroupsPolicy) {
+        boolean imageVolumes,
+        boolean recursiveReadOnly,
+        boolean supplementalGroupsPolicy,
+        boolean userNamespaces) {
     private static final Pattern BEFORE_IMAGE_VOLUMES = Pattern.compile("v?(1\\.|2\\.0\\.).*");
 
     /** CRI has no flag for image volumes; containerd has them from 2.1 on. */
@@ -20,6 +23,8 @@ public record RuntimeFeatures(
                                         handler.getName().isEmpty()
                                                 && handler.getFeatures()
                                                         .getRecursiveReadOnlyMounts()),
-                status.getFeatures().getSupplementalGroupsPolicy());
+                status.getFeatures().getSupplementalGroupsPolicy(),
+                status.getRuntimeHandlersList().stream()
+                        .anyMatch(handler -> handler.getFeatures().getUserNamespaces()));
     }
 }

@@ -14,8 +14,8 @@ public final class UnsupportedFields {
     public static List<String> blocking(Pod pod, RuntimeFeatures runtime) {
         var fields = new ArrayList<String>();
         PodSpec spec = pod.getSpec();
-        if (Boolean.FALSE.equals(spec.getHostUsers())) {
-            fields.add("spec.hostUsers: false");
+        if (Boolean.FALSE.equals(spec.getHostUsers()) && !runtime.userNamespaces()) {
+            fields.add("spec.hostUsers: false (needs containerd 2.0 and runc 1.2)");
         }
         if (spec.getSecurityContext() != null
                 && "Strict".equals(spec.getSecurityContext().getSupplementalGroupsPolicy())

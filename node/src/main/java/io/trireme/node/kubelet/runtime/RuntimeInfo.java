@@ -16,6 +16,14 @@ public record RuntimeInfo(
         boolean systemdCgroups,
         RuntimeFeatures features,
         List<Cri.RuntimeHandler> handlers) {
+    public boolean supportsUserNamespaces(String handler) {
+        return handlers.stream()
+                .anyMatch(
+                        known ->
+                                known.getName().equals(handler)
+                                        && known.getFeatures().getUserNamespaces());
+    }
+
     /** CRI has no flag for CDI devices, and a runtime without them ignores the field. */
     public boolean supportsCdi() {
         return !name.equals("containerd") || !version.matches("v?1\\.[0-6]\\..*");

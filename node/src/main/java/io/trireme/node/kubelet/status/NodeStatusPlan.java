@@ -182,8 +182,7 @@ record NodeStatusPlan(
     private static NodeRuntimeHandler describe(Cri.RuntimeHandler handler) {
         var features = new NodeRuntimeHandlerFeatures();
         features.setRecursiveReadOnlyMounts(handler.getFeatures().getRecursiveReadOnlyMounts());
-        // This kubelet starts no pod in a user namespace, even if the runtime could.
-        features.setUserNamespaces(false);
+        features.setUserNamespaces(handler.getFeatures().getUserNamespaces());
         return new NodeRuntimeHandler(features, handler.getName());
     }
 

@@ -85,7 +85,13 @@ final class ContainerStarter {
             return false;
         }
         SandboxInstance sandbox = situation.findSandbox().orElseThrow();
-        Cri.PodSandboxConfig sandboxConfig = setup.sandboxConfig(pod, sandbox.attempt());
+        Cri.PodSandboxConfig sandboxConfig;
+        try {
+            sandboxConfig = setup.sandboxConfig(pod, sandbox.attempt());
+        } catch (ContainerConfigException e) {
+            fail(pod, container, new Problem("CreateContainerConfigError", e.getMessage()));
+            return true;
+        }
         var present = new HashMap<String, Cri.Image>();
         for (var request : imageRequests(pod, container)) {
             switch (images.ensure(pod, request, sandboxConfig)) {
@@ -120,6 +126,7 @@ final class ContainerStarter {
             }
             config = parts.devices().configure(pod, config);
             config = parts.hugePages().limit(pod, container.spec(), config);
+            config = parts.users().configure(pod, config);
             String id = parts.runtime().createContainer(sandbox.id(), config, sandboxConfig);
             parts.events(container).normal(pod, "Created", "Container created");
             return resume(situation, container, id);

@@ -68,6 +68,7 @@ final class PodCleanup {
             parts.references().release(uid);
             removeCanceledStarts(situation);
             parts.devices().release(pod);
+            parts.users().release(uid);
             tearDownVolumes(pod);
             parts.cgroups().remove(uid);
             released = true;

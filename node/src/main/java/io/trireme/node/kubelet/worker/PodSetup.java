@@ -83,6 +83,7 @@ final class PodSetup {
         try {
             parts.cgroups().apply(pod, ResourceLimits.ofPod(pod));
             limitHugePages(pod);
+            parts.users().allocate(pod);
             parts.files().createDirectories(pod);
             PodDns dns = dns(pod);
             dns.warnings()
@@ -143,7 +144,8 @@ final class PodSetup {
                         parts.files().logDirectory(pod),
                         parts.cgroups().parentOf(pod),
                         dns.config());
-        return SandboxConfigs.of(pod, attempt, parts.config(), placement);
+        return parts.users()
+                .configure(pod, SandboxConfigs.of(pod, attempt, parts.config(), placement));
     }
 
     private PodDns dns(Pod pod) throws IOException {
@@ -193,13 +195,20 @@ final class PodSetup {
 
     private String runtimeHandler(Pod pod) throws InterruptedException {
         String name = pod.getSpec().getRuntimeClassName();
-        return name == null
-                ? ""
-                : parts.context()
-                        .client()
-                        .resource(RuntimeClass.class)
-                        .require("", name)
-                        .getHandler();
+        String handler =
+                name == null
+                        ? ""
+                        : parts.context()
+                                .client()
+                                .resource(RuntimeClass.class)
+                                .require("", name)
+                                .getHandler();
+        if (UserNamespaces.isNeededBy(pod)
+                && !parts.monitor().health().info().orElseThrow().supportsUserNamespaces(handler)) {
+            throw new ContainerConfigException(
+                    "runtime handler \"" + handler + "\" does not support user namespaces");
+        }
+        return handler;
     }
 
     private void fail(Pod pod, Problem problem) {

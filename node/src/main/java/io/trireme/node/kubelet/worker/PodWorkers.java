@@ -93,6 +93,7 @@ public final class PodWorkers implements AutoCloseable {
                                 DeviceManager.Timeouts.DEFAULT,
                                 this::devicesChanged),
                         HugePages.in(node.capacity()),
+                        new UserNamespaces(root, Path.of("/etc")),
                         new ContainerEnvironment(context, references, allocatable),
                         new ContainerConfigs(
                                 root.resolve("seccomp"), node.capacity().amount(Amounts.MEMORY)),
@@ -117,6 +118,7 @@ public final class PodWorkers implements AutoCloseable {
         parts.statusWriter().start();
         parts.volumes().start(plugins, uid -> find(uid).ifPresent(PodWorker::inputChanged));
         parts.devices().start(plugins, parts.volumes().podsOnDisk(), this::findListedPods);
+        parts.users().restore(parts.volumes().podsOnDisk());
         reporter.advertiseDevices(parts.devices()::advertise);
         plugins.start();
         pods.addHandler(new PodHandler());

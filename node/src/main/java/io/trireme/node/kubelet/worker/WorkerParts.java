@@ -28,6 +28,7 @@ record WorkerParts(
         VolumeManager volumes,
         DeviceManager devices,
         HugePages hugePages,
+        UserNamespaces users,
         ContainerEnvironment environment,
         ContainerConfigs containerConfigs,
         PodCgroups cgroups,

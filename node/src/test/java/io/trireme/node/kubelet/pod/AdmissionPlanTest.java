@@ -188,8 +188,8 @@ class AdmissionPlanTest {
                          'containers':[{'name':'a','resources':{'limits':{'ephemeral-storage':'1Gi'}},
                                         'volumeMounts':[{'recursiveReadOnly':'Enabled'}]}]}""");
         assertEquals(
-                List.of("spec.hostUsers: false"),
-                UnsupportedFields.blocking(pod, new RuntimeFeatures(true, true, true)));
+                List.of(),
+                UnsupportedFields.blocking(pod, new RuntimeFeatures(true, true, true, true)));
         var containerd16 =
                 RuntimeFeatures.of(
                         Cri.VersionResponse.newBuilder()
@@ -199,7 +199,7 @@ class AdmissionPlanTest {
                         Cri.StatusResponse.getDefaultInstance());
         assertEquals(
                 List.of(
-                        "spec.hostUsers: false",
+                        "spec.hostUsers: false (needs containerd 2.0 and runc 1.2)",
                         "spec.securityContext.supplementalGroupsPolicy (needs containerd 2.0)",
                         "spec.volumes{v}.image (needs containerd 2.1)",
                         "spec.containers{a}.volumeMounts.recursiveReadOnly (needs containerd 2.0)"),

@@ -102,6 +102,7 @@ final class PodActionsTest {
                                 root.resolve("pods"), context, node.objects, FakeNode.ALLOCATABLE),
                         new DeviceManager(root, context, DeviceManager.Timeouts.DEFAULT, () -> {}),
                         new HugePages(List.of()),
+                        new UserNamespaces(root, root),
                         new ContainerEnvironment(context, node.objects, FakeNode.ALLOCATABLE),
                         new ContainerConfigs(root, 1 << 30),
                         new PodCgroups(
