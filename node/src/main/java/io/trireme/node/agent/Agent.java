@@ -16,6 +16,7 @@ import io.trireme.node.cri.GrpcContainerRuntime;
 import io.trireme.node.dns.ClusterDns;
 import io.trireme.node.dns.ClusterDnsConfig;
 import io.trireme.node.kubelet.KubeletConfig;
+import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.kubelet.logs.LogRotator;
 import io.trireme.node.kubelet.server.KubeletReports;
 import io.trireme.node.kubelet.server.KubeletServer;
@@ -194,6 +195,10 @@ public final class Agent implements AutoCloseable {
                                             + resource
                                             + " for pods");
                         });
+        Optional<String> kernelProblem = PodCgroups.findKernelProblem(PodCgroups.MOUNT);
+        if (kernelProblem.isPresent()) {
+            throw new AgentConfigException(kernelProblem.get());
+        }
         var kubelet = add(Kubelet.open(kubeletConfig, settings.policy(), node, runtime, gate));
         add(LogRotator.open(runtime));
         add(

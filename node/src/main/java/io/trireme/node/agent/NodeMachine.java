@@ -4,9 +4,11 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.trireme.node.cri.ContainerRuntime;
+import io.trireme.node.cri.ContainerdConfig;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.GrpcContainerRuntime;
 import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.kubelet.logs.LogLinks;
 import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.kubelet.shutdown.Logind;
@@ -20,7 +22,6 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,8 +44,8 @@ public final class NodeMachine {
         this.config = config;
     }
 
-    private interface PodTask {
-        void run(ContainerRuntime runtime, Cri.PodSandbox sandbox) throws InterruptedException;
+    private interface RuntimeTask<T> {
+        T run(GrpcContainerRuntime runtime) throws InterruptedException;
     }
 
     /**
@@ -53,14 +54,10 @@ public final class NodeMachine {
      * @throws IOException if the runtime does not serve the CRI
      */
     public List<String> pods() throws IOException, InterruptedException {
-        var pods = new ArrayList<String>();
-        forEachPod(
-                (_, sandbox) ->
-                        pods.add(
-                                sandbox.getMetadata().getNamespace()
-                                        + "/"
-                                        + sandbox.getMetadata().getName()));
-        return pods;
+        return withRuntime(NodeMachine::podSandboxes).stream()
+                .map(Cri.PodSandbox::getMetadata)
+                .map(pod -> pod.getNamespace() + "/" + pod.getName())
+                .toList();
     }
 
     /** Kills and removes all pods, and deletes their logs, unless another kubelet runs them. */
@@ -68,11 +65,16 @@ public final class NodeMachine {
         if (!config.runs(AgentConfig.Part.KUBELET)) {
             return;
         }
-        forEachPod(
-                (runtime, sandbox) -> {
-                    runtime.stopSandbox(sandbox.getId());
-                    runtime.removeSandbox(sandbox.getId());
-                });
+        var _ =
+                withRuntime(
+                        runtime -> {
+                            var sandboxes = podSandboxes(runtime);
+                            for (var sandbox : sandboxes) {
+                                runtime.stopSandbox(sandbox.getId());
+                                runtime.removeSandbox(sandbox.getId());
+                            }
+                            return sandboxes;
+                        });
         Path logs = config.kubelet().podLogsDirectory();
         if (Files.isDirectory(logs)) {
             try (var pods =
@@ -89,16 +91,34 @@ public final class NodeMachine {
         }
     }
 
-    private void forEachPod(PodTask task) throws IOException, InterruptedException {
+    public void removeCgroups() throws IOException, InterruptedException {
+        if (config.runs(AgentConfig.Part.KUBELET)) {
+            PodCgroups.removeAll(PodCgroups.MOUNT);
+        }
+    }
+
+    public ContainerdConfig runtimeConfig() throws IOException, InterruptedException {
+        return withRuntime(GrpcContainerRuntime::configuration);
+    }
+
+    public boolean usesSystemdCgroups() throws IOException, InterruptedException {
+        return withRuntime(GrpcContainerRuntime::findCgroupDriver)
+                .equals(Optional.of(Cri.CgroupDriver.SYSTEMD));
+    }
+
+    private static List<Cri.PodSandbox> podSandboxes(ContainerRuntime runtime)
+            throws InterruptedException {
+        return runtime.sandboxes(Map.of()).stream()
+                .filter(sandbox -> sandbox.containsLabels(RuntimeLabels.POD_UID))
+                .toList();
+    }
+
+    private <T> T withRuntime(RuntimeTask<T> task) throws IOException, InterruptedException {
         var loops =
                 new MultiThreadIoEventLoopGroup(
                         1, new DefaultThreadFactory("cri", true), NioIoHandler.newFactory());
         try (var runtime = GrpcContainerRuntime.open(config.kubelet().runtimeSocket(), loops)) {
-            for (var sandbox : runtime.sandboxes(Map.of())) {
-                if (sandbox.containsLabels(RuntimeLabels.POD_UID)) {
-                    task.run(runtime, sandbox);
-                }
-            }
+            return task.run(runtime);
         } catch (CriException e) {
             throw new IOException(
                     "the container runtime at "

@@ -1,7 +1,5 @@
 package io.trireme.node.cri;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -9,7 +7,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
-import io.trireme.api.codec.Json;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.cri.v1.ImageServiceGrpc;
 import io.trireme.node.cri.v1.RuntimeServiceGrpc;
@@ -88,9 +85,12 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
 
     @Override
     public Optional<Cri.CgroupDriver> findCgroupDriver() throws InterruptedException {
-        return unless(CriException.Kind.UNIMPLEMENTED, () -> reading().runtimeConfig(EMPTY))
-                .filter(Cri.RuntimeConfigResponse::hasLinux)
-                .map(config -> config.getLinux().getCgroupDriver());
+        var reported =
+                unless(CriException.Kind.UNIMPLEMENTED, () -> reading().runtimeConfig(EMPTY))
+                        .filter(Cri.RuntimeConfigResponse::hasLinux)
+                        .map(config -> config.getLinux().getCgroupDriver());
+        // containerd has that call from 2.0 on.
+        return reported.isPresent() ? reported : configuration().findCgroupDriver();
     }
 
     @Override
@@ -248,9 +248,13 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
 
     @Override
     public Optional<String> findSandboxImage() throws InterruptedException {
+        return configuration().findSandboxImage();
+    }
+
+    public ContainerdConfig configuration() throws InterruptedException {
         var request = Cri.StatusRequest.newBuilder().setVerbose(true).build();
         String config = call(() -> reading().status(request)).getInfoOrDefault("config", "{}");
-        return Json.parse(config.getBytes(UTF_8)).path("sandboxImage").stringValueOpt();
+        return ContainerdConfig.parse(config);
     }
 
     @Override

@@ -150,7 +150,9 @@ public final class Commands {
             throw new CommandException(
                     "cannot run "
                             + builder.command().getFirst()
-                            + "; is it installed and on the PATH?",
+                            + (String.valueOf(e.getMessage()).matches("(?s).*error(=|: )2\\b.*")
+                                    ? "; is it installed and on the PATH?"
+                                    : ": " + e.getMessage()),
                     e);
         }
     }

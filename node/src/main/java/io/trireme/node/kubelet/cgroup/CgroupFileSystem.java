@@ -19,6 +19,26 @@ final class CgroupFileSystem {
         this.unified = Files.exists(mount.resolve("cgroup.controllers"));
     }
 
+    boolean isUnified() {
+        return unified;
+    }
+
+    static long weight(ResourceLimits limits) {
+        return 1 + (limits.cpuShares() - 2) * 9999 / 262_142;
+    }
+
+    boolean hasController(String name) throws IOException {
+        return unified
+                ? List.of(Files.readString(mount.resolve("cgroup.controllers")).strip().split(" "))
+                        .contains(name)
+                : Files.exists(mount.resolve(name));
+    }
+
+    /** Whether a cgroup, or a file of one, exists in the memory controller's hierarchy. */
+    boolean exists(Path path) {
+        return Files.exists((unified ? mount : mount.resolve("memory")).resolve(path));
+    }
+
     /** Creates a cgroup whose parent exists, and sets its limits. */
     void apply(Path cgroup, ResourceLimits limits) throws IOException {
         long quota = limits.cpuQuotaMicros();
@@ -26,7 +46,7 @@ final class CgroupFileSystem {
         if (unified) {
             Path directory = Files.createDirectories(mount.resolve(cgroup));
             Files.writeString(directory.resolveSibling("cgroup.subtree_control"), "+cpu +memory");
-            write(directory, "cpu.weight", 1 + (limits.cpuShares() - 2) * 9999 / 262_142);
+            write(directory, "cpu.weight", weight(limits));
             write(
                     directory,
                     "cpu.max",
@@ -44,9 +64,7 @@ final class CgroupFileSystem {
     /** Returns false if the {@code hugetlb} controller is not available. */
     boolean limitHugePages(Path cgroup, List<Cri.HugepageLimit> limits) throws IOException {
         Path hierarchy = unified ? mount : mount.resolve("hugetlb");
-        if (unified
-                ? !Files.readString(mount.resolve("cgroup.controllers")).contains("hugetlb")
-                : Files.notExists(hierarchy)) {
+        if (!hasController("hugetlb")) {
             return false;
         }
         Path directory = hierarchy;

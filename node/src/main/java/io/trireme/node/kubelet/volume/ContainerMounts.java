@@ -45,14 +45,32 @@ final class ContainerMounts {
                         case STORAGE -> requirePath(storagePaths, container, volume.getName());
                         default -> directory.path(PodDirectory.volumes(kind), volume.getName());
                     };
+            boolean relabel = needsRelabel(directory, kind, hostPath);
             String subPath = subPath(mount, env);
             if (!subPath.isEmpty()) {
                 hostPath = bindSubPath(directory, container, index, hostPath, subPath);
             }
             mounts.add(
-                    toCri(mount, hostPath, kind.isProjection() || PodStorage.isReadOnly(volume)));
+                    toCri(mount, hostPath, kind.isProjection() || PodStorage.isReadOnly(volume))
+                            .setSelinuxRelabel(relabel)
+                            .build());
         }
         return mounts;
+    }
+
+    /**
+     * A host path keeps its SELinux labels, also as a PersistentVolume: the host depends on them.
+     */
+    private static boolean needsRelabel(PodDirectory directory, VolumeKind kind, String path) {
+        if (kind != VolumeKind.STORAGE) {
+            return kind != VolumeKind.HOST_PATH;
+        }
+        try {
+            return Path.of(path).startsWith(directory.podsDirectory())
+                    && MountTable.canRelabel(Path.of(path));
+        } catch (IOException e) {
+            throw new ContainerConfigException("cannot read the mount of " + path + ": " + e, e);
+        }
     }
 
     static List<Cri.Device> devices(
@@ -150,7 +168,8 @@ final class ContainerMounts {
         }
     }
 
-    private static Cri.Mount toCri(VolumeMount mount, String hostPath, boolean alwaysReadOnly) {
+    private static Cri.Mount.Builder toCri(
+            VolumeMount mount, String hostPath, boolean alwaysReadOnly) {
         boolean readOnly = requireNonNullElse(mount.getReadOnly(), false);
         // IfPossible stays off: a runtime that cannot do it would reject the container.
         boolean recursive = "Enabled".equals(mount.getRecursiveReadOnly());
@@ -161,8 +180,7 @@ final class ContainerMounts {
                 .setReadonly(readOnly || alwaysReadOnly)
                 .setRecursiveReadOnly(readOnly && recursive)
                 .setPropagation(
-                        propagation(requireNonNullElse(mount.getMountPropagation(), "None")))
-                .build();
+                        propagation(requireNonNullElse(mount.getMountPropagation(), "None")));
     }
 
     private static Cri.MountPropagation propagation(String mode) {

@@ -12,6 +12,7 @@ import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.RunningPods;
+import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
 import io.trireme.node.kubelet.stats.NodeStatistics;
 import io.trireme.node.kubelet.status.Machine;
@@ -67,13 +68,7 @@ public final class Kubelet implements RunningPods, AutoCloseable {
                         config, context, runtime, monitor, node, machine, allocatable);
         var view =
                 new NodeView(
-                        policy,
-                        capacity,
-                        allocatable,
-                        Path.of("/sys/fs/cgroup"),
-                        node,
-                        reporter,
-                        network);
+                        policy, capacity, allocatable, PodCgroups.MOUNT, node, reporter, network);
         var workers = new PodWorkers(config, context, runtime, monitor, view);
         var statistics =
                 new NodeStatistics(

@@ -127,6 +127,7 @@ final class ContainerStarter {
             config = parts.devices().configure(pod, config);
             config = parts.hugePages().limit(pod, container.spec(), config);
             config = parts.users().configure(pod, config);
+            config = parts.cgroups().configure(config);
             String id = parts.runtime().createContainer(sandbox.id(), config, sandboxConfig);
             parts.events(container).normal(pod, "Created", "Container created");
             return resume(situation, container, id);

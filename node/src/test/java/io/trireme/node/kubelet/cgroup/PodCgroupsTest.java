@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.ResourceLimits;
 import io.trireme.node.kubelet.pod.Scene;
+import io.trireme.node.linux.Commands;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /** The files that are written, in an ordinary directory. The kernel's view is tested on nodes. */
 class PodCgroupsTest {
@@ -33,7 +36,7 @@ class PodCgroupsTest {
     }
 
     @Test
-    void version1LimitsOnlyWhatEveryContainerLimits() throws IOException {
+    void version1LimitsOnlyWhatEveryContainerLimits() throws Exception {
         var cgroups = new PodCgroups(mount, ResourceLimits.of(4000, 0, 0), () -> false);
         cgroups.apply(pod, ResourceLimits.ofPod(pod));
         assertEquals("/kubepods/burstable/podu1", cgroups.parentOf(pod));
@@ -45,7 +48,7 @@ class PodCgroupsTest {
     }
 
     @Test
-    void hugePagesAreLimitedIfVersion2HasTheController() throws IOException {
+    void hugePagesAreLimitedIfVersion2HasTheController() throws Exception {
         Path controllers = Files.writeString(mount.resolve("cgroup.controllers"), "cpu memory");
         var cgroups = new PodCgroups(mount, ResourceLimits.of(4000, 0, 0), () -> false);
         Pod huge = Scene.pod("{'resources':{'limits':{'hugepages-2Mi':'4Mi'}},'containers':[{}]}");
@@ -63,9 +66,12 @@ class PodCgroupsTest {
     }
 
     @Test
-    void version2WithSystemdUsesSlicesAndWeights() throws IOException {
+    void version2WithSystemdUsesSlicesAndWeights() throws Exception {
         Files.createFile(mount.resolve("cgroup.controllers"));
-        var cgroups = new PodCgroups(mount, ResourceLimits.of(4000, 0, 0), () -> true);
+        // As after an agent's restart, the top slice exists.
+        String script = "echo \"$*\" >>\"$0\"; case $* in *Start*' kubepods.slice'*) exit 1; esac";
+        var commands = new Commands(List.of("sh", "-c", script, mount.resolve("calls").toString()));
+        var cgroups = new PodCgroups(mount, ResourceLimits.of(4000, 0, 0), () -> true, commands);
         cgroups.apply(pod, ResourceLimits.ofPod(pod));
         String slice = "kubepods.slice/kubepods-burstable.slice/kubepods-burstable-podu1.slice";
         assertEquals("/" + slice, cgroups.parentOf(pod));
@@ -73,5 +79,46 @@ class PodCgroupsTest {
         assertEquals("39", read(slice + "/cpu.weight"));
         assertEquals("max 100000", read(slice + "/cpu.max"));
         assertEquals("32505856", read(slice + "/memory.max"));
+        cgroups.remove("other");
+        String calls = read("calls");
+        assertTrue(
+                calls.contains("SetUnitProperties sba(sv) kubepods.slice true 4 CPUWeight t 157 "),
+                calls);
+        assertTrue(
+                calls.contains(
+                        "kubepods-burstable-podu1.slice replace 4 CPUWeight t 39 CPUQuotaPerSecUSec t 18446744073709551615 MemoryMax t 32505856 "),
+                calls);
+        assertTrue(
+                calls.contains(
+                        "systemctl stop kubepods-podother.slice kubepods-burstable-podother.slice "),
+                calls);
+    }
+
+    @Test
+    void containerOnVersion2IsKilledWholeAndDoesNotSwap() throws Exception {
+        assertEquals(Map.of(), containerSettings());
+        Files.createFile(mount.resolve("cgroup.controllers"));
+        assertEquals(Map.of("memory.oom.group", "1"), containerSettings());
+        Files.createFile(
+                Files.createDirectory(mount.resolve("kubepods")).resolve("memory.swap.max"));
+        assertEquals(Map.of("memory.oom.group", "1", "memory.swap.max", "0"), containerSettings());
+    }
+
+    private Map<String, String> containerSettings() {
+        return new PodCgroups(mount, ResourceLimits.of(4000, 0, 0), () -> false)
+                .configure(Cri.ContainerConfig.getDefaultInstance())
+                .getLinux()
+                .getResources()
+                .getUnifiedMap();
+    }
+
+    @Test
+    void missingMemoryControllerIsNamedWithItsBootOption() throws Exception {
+        Path controllers =
+                Files.writeString(mount.resolve("cgroup.controllers"), "cpuset cpu io pids\n");
+        assertTrue(
+                PodCgroups.findKernelProblem(mount).orElseThrow().contains("cgroup_enable=memory"));
+        Files.writeString(controllers, "cpu memory\n");
+        assertTrue(PodCgroups.findKernelProblem(mount).isEmpty());
     }
 }
