@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Packages a built distribution, without Maven: package.sh DIST OUT [tar|deb|tree]
+# Packages a built distribution, without Maven: package.sh DIST OUT [tar|deb|rpm|tree]
 #   tar    OUT/trireme-VERSION-linux-ARCH.tar.gz
 #   deb    OUT/trireme_VERSION_ARCH.deb; the default is both files
+#   rpm    OUT/trireme-VERSION-ARCH.rpm
 #   tree   an installation in OUT itself (OUT/bin/trireme), without AOT caches and manual; for tests
 # Prints the path of each result.
 set -euo pipefail
@@ -16,7 +17,7 @@ root=${here%/deploy/packaging}
 modules=java.base,java.desktop,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml
 modules+=,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns
 modules+=,jdk.net,jdk.security.auth,jdk.unsupported
-size_max=$((150 << 20))
+size_max=$((165 << 20))
 
 # Links the runtime once for each JDK and list of modules, and prints its directory.
 runtime() {
@@ -72,22 +73,51 @@ write_tar() {
   echo "$file"
 }
 
+# lay_out_system ROOT UNIT_DIRECTORY ZSH_DIRECTORY
+lay_out_system() {
+  local system=$1 share=$work/$name/share
+  mkdir -p "$system"/{opt,usr/bin,usr/share/man/man1}
+  cp -al "$work/$name" "$system/opt/trireme"
+  ln -s /opt/trireme/bin/trireme "$system/usr/bin/trireme"
+  install -D -m 644 -t "$system/$2" "$share"/systemd/trireme-{server,agent}.service
+  install -D -m 644 "$share/completion/trireme.bash" "$system/usr/share/bash-completion/completions/trireme"
+  install -D -m 644 "$share/completion/_trireme" "$system/usr/share/zsh/$3/_trireme"
+  install -D -m 644 "$root/LICENSE" "$system/usr/share/doc/trireme/copyright"
+  install -m 644 "$root"/{CHANGELOG,NOTICE}.md "$system/usr/share/doc/trireme/"
+  gzip -9n <"$share/man/man1/trireme.1" >"$system/usr/share/man/man1/trireme.1.gz"
+}
+
+# scriptlet SECTION SCRIPT ACTION [COUNT]: runs a Debian script, if rpm will leave COUNT versions installed
+scriptlet() {
+  echo "%$1"
+  [ -z "${4:-}" ] || echo "[ \"\$1\" = $4 ] || exit 0"
+  echo "set -- $3"
+  sed 's/%/%%/g' "$here/debian/$2"
+}
+
+write_rpm() {
+  local file=$out/trireme-$version-$architecture.rpm
+  lay_out_system "$work/rpm" usr/lib/systemd/system site-functions
+  {
+    cat "$here/rpm/trireme.spec"
+    scriptlet pre preinst install 1
+    # In %post, the previous version's jars are still there.
+    scriptlet posttrans postinst configure
+    scriptlet preun prerm remove 0
+    scriptlet postun postrm remove 0
+  } >"$work/trireme.spec"
+  env -u SOURCE_DATE_EPOCH rpmbuild -bb --quiet --define "_topdir $work/rpmbuild" --define "trireme_files $work/rpm" \
+    --define "trireme_version ${version//-/.}" --define "trireme_release ${build//-/.}" "$work/trireme.spec" >&2
+  mv "$work"/rpmbuild/RPMS/*/*.rpm "$file"
+  echo "$file"
+}
+
 write_deb() {
-  local deb=$work/deb share=$work/$name/share release file
-  # The time orders two builds of one version.
-  release=$version+$(date -u +%Y%m%d%H%M%S).$commit
-  file=$out/trireme_${version}_$architecture.deb
-  mkdir -p "$deb"/{DEBIAN,opt,usr/bin,usr/share/man/man1}
-  cp -al "$work/$name" "$deb/opt/trireme"
-  ln -s /opt/trireme/bin/trireme "$deb/usr/bin/trireme"
-  install -D -m 644 -t "$deb/lib/systemd/system" "$share"/systemd/trireme-{server,agent}.service
-  install -D -m 644 "$share/completion/trireme.bash" "$deb/usr/share/bash-completion/completions/trireme"
-  install -D -m 644 "$share/completion/_trireme" "$deb/usr/share/zsh/vendor-completions/_trireme"
-  install -D -m 644 "$root/LICENSE" "$deb/usr/share/doc/trireme/copyright"
-  install -m 644 "$root"/{CHANGELOG,NOTICE}.md "$deb/usr/share/doc/trireme/"
-  gzip -9n <"$share/man/man1/trireme.1" >"$deb/usr/share/man/man1/trireme.1.gz"
+  local deb=$work/deb file=$out/trireme_${version}_$architecture.deb
+  lay_out_system "$deb" lib/systemd/system vendor-completions
+  mkdir "$deb/DEBIAN"
   install -m 755 "$here"/debian/{preinst,postinst,prerm,postrm} "$deb/DEBIAN/"
-  sed -e "s/@VERSION@/$release/" -e "s/@ARCHITECTURE@/$architecture/" \
+  sed -e "s/@VERSION@/$version+$build/" -e "s/@ARCHITECTURE@/$architecture/" \
     -e "s/@SIZE@/$(du -sk "$deb" | cut -f1)/" "$here/debian/control" >"$deb/DEBIAN/control"
   (cd "$deb" && find opt usr lib -type f -exec md5sum {} + >DEBIAN/md5sums)
   # With SOURCE_DATE_EPOCH, dpkg-deb would change the jars' modification times.
@@ -96,11 +126,11 @@ write_deb() {
   echo "$file"
 }
 
-case $#:${3:-} in 2: | 3:tar | 3:deb | 3:tree) ;; *)
-  echo "usage: package.sh DIST OUT [tar|deb|tree], or: ./trireme package [tar|deb]" >&2
+case $#:${3:-} in 2: | 3:tar | 3:deb | 3:rpm | 3:tree) ;; *)
+  echo "usage: package.sh DIST OUT [tar|deb|rpm|tree], or: ./trireme package [tar|deb|rpm]" >&2
   exit 2 ;;
 esac
-format=${3:-}
+formats=${3:-tar deb}
 [ -d "$1/lib" ] || fail "$1 has no distribution; run: ./trireme build"
 case $(uname -sm) in
   "Linux x86_64") architecture=amd64 ;;
@@ -111,14 +141,17 @@ require_jdk
 mkdir -p "$2"
 dist=$(cd "$1" && pwd) out=$(cd "$2" && pwd)
 
-if [ "$format" = tree ]; then
+if [ "$formats" = tree ]; then
   [ -z "$(ls -A "$out")" ] || fail "$out is not empty"
   lay_out "$out"
   echo "$out"
   exit 0
 fi
 
-if [ "$format" != tar ] && ! command -v dpkg-deb >/dev/null; then
+if [ "$formats" = rpm ] && ! command -v rpmbuild >/dev/null; then
+  fail "rpmbuild is missing; install rpm-build, or on Debian rpm"
+fi
+if [[ $formats == *deb ]] && ! command -v dpkg-deb >/dev/null; then
   fail "dpkg-deb is missing; install dpkg, or build only the tarball: ./trireme package tar"
 fi
 work=$(mktemp -d "$out/package.XXXXXX")
@@ -126,10 +159,11 @@ trap 'rm -rf "$work"' EXIT
 lay_out "$work/tree"
 described=$("$work/tree/bin/trireme" --version)
 { read -r _ version _ && read -r _ commit; } <<<"$described"
+# The time orders two builds of one version.
+build=$(date -u +%Y%m%d%H%M%S).$commit
 name=trireme-$version-linux-$architecture
 mv "$work/tree" "$work/$name"
 add_manual "$work/$name"
 add_caches "$work/$name"
 chmod -R u+w,go=rX "$work/$name"
-[ "$format" = deb ] || write_tar
-[ "$format" = tar ] || write_deb
+for format in $formats; do "write_$format"; done

@@ -1,0 +1,33 @@
+# package.sh defines the trireme_* macros, and appends the Debian package's maintainer scripts.
+# The AOT cache is valid only while the jars and the runtime are unchanged.
+%global __os_install_post %{nil}
+%global clamp_mtime_to_source_date_epoch 0
+%global _build_id_links none
+%global _binary_payload w6.gzdio
+
+Name: trireme
+Version: %{trireme_version}
+Release: %{trireme_release}
+Summary: Highly available Kubernetes with its store built in
+License: Apache-2.0
+AutoReqProv: no
+Requires: bash, libstdc++, shadow-utils, tar, containerd, containernetworking-plugins, nftables, conntrack-tools, iproute
+Recommends: busybox
+
+%description
+The control plane is three servers of one process each, and every node runs one
+agent. The package includes a Java runtime. It enables and starts no service:
+run `trireme init` or `trireme join`.
+
+%install
+cp -al "%{trireme_files}"/. "%{buildroot}"/
+
+%files
+%defattr(-,root,root,-)
+/opt/trireme
+/usr/bin/trireme
+/usr/lib/systemd/system/*
+/usr/share/bash-completion/completions/trireme
+/usr/share/zsh/site-functions/_trireme
+/usr/share/doc/trireme
+/usr/share/man/man1/*
