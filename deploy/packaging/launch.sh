@@ -117,6 +117,8 @@ jvm_options() {
     common+=("-Dtrireme.log.file=$TRIREME_LOG_FILE" -Dlogback.configurationFile=logback-file.xml)
   elif [ "$1" = server ] || [ "$1" = agent ] || [ "$1" = hollow-nodes ] || [ "$1" = balancer ] || [ "$1" = haproxy ]; then
     local format=console
+    # A terminal can inherit the variable, so compare it with the standard output.
+    if [ -n "${JOURNAL_STREAM:-}" ] && [ "$JOURNAL_STREAM" = "$(stat -Lc %d:%i /proc/$$/fd/1)" ]; then format=journal; fi
     [ "${TRIREME_LOG_FORMAT:-}" != json ] || format=json
     common+=("-Dlogback.configurationFile=logback-$format.xml")
   fi

@@ -1,4 +1,4 @@
-<!-- A server in the foreground, or under systemd, which keeps and rotates what it prints. -->
+<!-- A server in the foreground. -->
 <configuration>
   <appender name="console" class="io.trireme.deploy.logging.NonBlockingConsoleAppender">
     <encoder><pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{20} %msg %kvp%n</pattern></encoder>

@@ -148,6 +148,27 @@ final class PackageScriptsTest {
     }
 
     @Test
+    void removalFromAJoinedMachineSaysWhatStays() throws Exception {
+        assertEquals(List.of(), run("sh", "packaging/debian/prerm", "remove").lines());
+        Files.createFile(
+                Files.createDirectories(root.resolve("etc/trireme")).resolve("install.json"));
+        assertTrue(
+                run("sh", "packaging/debian/prerm", "remove")
+                        .lines()
+                        .getLast()
+                        .endsWith("trireme leave"));
+    }
+
+    @Test
+    void journalFormatIsChosenOnlyIfTheOutputIsTheJournal() throws Exception {
+        install("one");
+        String script = "JOURNAL_STREAM=$(stat -Lc %d:%i /proc/$$/fd/$1) bash \"$0\" server";
+        String journal = "-Dlogback.configurationFile=logback-journal.xml";
+        assertTrue(run("sh", "-c", script, home + "/bin/trireme", "1").lines().contains(journal));
+        assertFalse(run("sh", "-c", script, home + "/bin/trireme", "0").lines().contains(journal));
+    }
+
+    @Test
     void firstInstallationOverAnotherIsRejected() throws Exception {
         maintain("preinst", "install");
         write("trireme", "");

@@ -158,22 +158,16 @@ class KubeletIT {
     }
 
     @Test
-    void podGetsAUserNamespaceOrDoesNotStart(RealNodes cluster, TestNamespace own)
-            throws Exception {
+    void podGetsAUserNamespaceOrDoesNotStart() throws Exception {
         create(
                 "mapped",
                 "{hostUsers: false, containers: [{name: main, BUSYBOX, command: [sleep, '3600']}]}");
 
         var handlers =
-                cluster.client()
-                        .nodes()
-                        .withName("node-1")
-                        .require()
-                        .getStatus()
-                        .getRuntimeHandlers();
+                nodes.client().nodes().withName(NODE).require().getStatus().getRuntimeHandlers();
         if (handlers.stream().anyMatch(handler -> handler.getFeatures().getUserNamespaces())) {
-            own.awaitReady("mapped");
-            String map = own.exec("mapped", "cat", "/proc/self/uid_map");
+            namespace.awaitReady("mapped");
+            String map = namespace.exec("mapped", "cat", "/proc/self/uid_map");
             assertTrue(map.matches("0 +[1-9]\\d+ +65536"), map);
         } else {
             awaitEvent(

@@ -122,6 +122,7 @@ public final class ServerCommand implements Callable<Integer> {
     private void open(ServerConfig config) throws IOException {
         var server = Server.open(config, InstantSource.system(), new SecureRandom());
         running.set(server);
+        SystemdNotification.sendWhen(server.ready());
         boolean repairs = StoreSettings.of(config).repairsItself();
         var _ = server.fault().thenAccept(fault -> onFault(fault, config, repairs));
     }

@@ -165,8 +165,7 @@ public final class Machine implements AutoCloseable {
         }
         if (agent.isPresent() && !services.isRunning(Service.AGENT)) {
             AgentConfig config = agentParser.apply(agent.get().arguments(files));
-            checks.checkNode(config, isNew);
-            checks.checkPodNetwork(config.disabled());
+            new NodePreflight(checks).check(config, isNew);
         }
         return checks;
     }

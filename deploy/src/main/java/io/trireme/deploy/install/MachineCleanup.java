@@ -49,6 +49,11 @@ record MachineCleanup(MachineFiles files, Services services, Consumer<String> pr
         }
         node.unmountVolumes();
         node.removeNetwork();
+        try {
+            node.removeCgroups();
+        } catch (IOException e) {
+            progress.accept("warning: the pods' cgroups stay until a reboot: " + e.getMessage());
+        }
     }
 
     /** A recursive deletion would empty the mounted file system. */

@@ -4,8 +4,6 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.virtualip.ApiVirtualIp;
-import io.trireme.node.agent.AgentConfig;
-import io.trireme.node.agent.NodeMachine;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -33,9 +30,6 @@ final class Preflight {
 
     /** Node certificates are valid from five minutes before they are signed. */
     private static final Duration SKEW_MAX = Duration.ofMinutes(5);
-
-    private static final List<String> CNI_DIRECTORIES =
-            List.of("/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni");
 
     private final Consumer<String> progress;
     private final List<String> failures = new ArrayList<>();
@@ -146,65 +140,8 @@ final class Preflight {
         }
     }
 
-    /**
-     * @param isNew whether this is the first run on the machine
-     */
-    void checkNode(AgentConfig agent, boolean isNew) throws InterruptedException {
-        checkProgram("nft", "nftables");
-        checkProgram("ip", "iproute2");
-        checkProgram("conntrack", "conntrack");
-        if (agent.runs(AgentConfig.Part.NETWORK)
-                && CNI_DIRECTORIES.stream()
-                        .noneMatch(directory -> Files.isExecutable(Path.of(directory, "bridge")))) {
-            warn(
-                    "found no CNI plugins in "
-                            + String.join(", ", CNI_DIRECTORIES)
-                            + "; on Debian: apt-get install containernetworking-plugins");
-        }
-        if (agent.runs(AgentConfig.Part.KUBELET)) {
-            checkKubelet(agent, isNew);
-        }
-    }
-
-    void checkPodNetwork(Set<AgentConfig.Part> disabled) {
-        if (disabled.contains(AgentConfig.Part.NETWORK)) {
-            warn(
-                    "the pod network is disabled; give your CNI plugin the range cluster-cidr, or add its own to allowed-destinations, or servers cannot call webhooks (docs/add-ons.md)");
-        }
-    }
-
-    private void checkKubelet(AgentConfig agent, boolean isNew) throws InterruptedException {
-        checkPort(
-                new HostPort(agent.nodeAddress().getHostAddress(), agent.kubelet().port()),
-                "the kubelet");
-        try {
-            List<String> pods = new NodeMachine(agent).pods();
-            if (isNew) {
-                checkNoPods(pods);
-            }
-        } catch (IOException e) {
-            failures.add(
-                    e.getMessage()
-                            + "; install and start containerd with its CRI plugin enabled (Debian: apt-get install containerd runc)");
-        }
-    }
-
-    /** The agent would kill another kubelet's pods, and so would the clean-up after a failure. */
-    void checkNoPods(List<String> pods) {
-        if (!pods.isEmpty()) {
-            failures.add(
-                    "the container runtime has pods of another kubelet, such as "
-                            + pods.getFirst()
-                            + "; remove them with `kubeadm reset` or `crictl rmp --all --force`");
-        }
-    }
-
-    private void checkProgram(String program, String debianPackage) {
-        if (Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
-                .noneMatch(directory -> Files.isExecutable(Path.of(directory, program)))) {
-            failures.add(
-                    program + " is not on the PATH; on Debian: apt-get install " + debianPackage);
-        }
+    void fail(String message) {
+        failures.add(message);
     }
 
     void warn(String message) {

@@ -47,12 +47,14 @@ final class SystemdServices implements Services {
             allowVirtualIp();
         }
         run("systemctl", "daemon-reload");
-        run("systemctl", "enable", "--now", service.unit());
+        // Do not wait: a joining server becomes ready only after the caller has added its member.
+        run("systemctl", "enable", "--now", "--no-block", service.unit());
     }
 
     @Override
     public void restart(Service service) throws IOException, InterruptedException {
-        run("systemctl", "restart", service.unit());
+        run("systemctl", "stop", service.unit());
+        run("systemctl", "start", "--no-block", service.unit());
     }
 
     private void installUnit(Service service) throws IOException {
@@ -124,7 +126,14 @@ final class SystemdServices implements Services {
 
     @Override
     public boolean isRunning(Service service) throws InterruptedException {
-        return succeeds("systemctl", "is-active", "--quiet", service.unit());
+        var state =
+                run("systemctl", "show", "--property=SubState,Job", service.unit())
+                        .lines()
+                        .toList();
+        boolean queued =
+                state.contains("SubState=dead")
+                        && state.stream().anyMatch(line -> line.matches("Job=\\d+"));
+        return queued || state.contains("SubState=start") || state.contains("SubState=running");
     }
 
     @Override

@@ -88,6 +88,7 @@ public final class Server implements AutoCloseable {
 
     private final OpenParts parts = new OpenParts();
     private CompletableFuture<Throwable> fault = new CompletableFuture<>();
+    private final CompletableFuture<Void> firstReady = new CompletableFuture<>();
 
     private Server() {}
 
@@ -258,6 +259,7 @@ public final class Server implements AutoCloseable {
                         StartupReadiness.logged(api::failingChecks),
                         List.of(
                                 () -> {
+                                    firstReady.complete(null);
                                     Membership.recordOwnAddress(config, store.members());
                                     return resources.advertise();
                                 },
@@ -373,6 +375,11 @@ public final class Server implements AutoCloseable {
      */
     public CompletableFuture<Throwable> fault() {
         return fault;
+    }
+
+    /** Completes when the server is first ready. */
+    public CompletableFuture<Void> ready() {
+        return firstReady.copy();
     }
 
     @Override

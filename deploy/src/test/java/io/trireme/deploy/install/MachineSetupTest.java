@@ -233,7 +233,7 @@ final class MachineSetupTest {
         var now = Instant.parse("2030-01-01T00:00:00Z");
         checks.checkSkew(now, now.plusSeconds(20), now.plusSeconds(30));
         checks.checkSkew(now, now.minusSeconds(60), now);
-        checks.checkNoPods(List.of());
+        new NodePreflight(checks).checkNoPods(List.of());
         checks.requirePassed();
         assertEquals(
                 List.of(
@@ -242,7 +242,7 @@ final class MachineSetupTest {
 
         checks.checkSkew(now, now.plusSeconds(600), now);
         checks.checkClock(Instant.EPOCH, now);
-        checks.checkNoPods(List.of("default/web"));
+        new NodePreflight(checks).checkNoPods(List.of("default/web"));
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             checks.checkPort(new HostPort("127.0.0.1", taken.getLocalPort()), "Raft");
         }
@@ -260,9 +260,9 @@ final class MachineSetupTest {
     void anotherPodNetworkGetsAWarning() {
         var warnings = new ArrayList<String>();
         var checks = new Preflight(warnings::add);
-        checks.checkPodNetwork(Set.of(AgentConfig.Part.DNS));
+        new NodePreflight(checks).checkPodNetwork(Set.of(AgentConfig.Part.DNS));
         assertEquals(List.of(), warnings);
-        checks.checkPodNetwork(Set.of(AgentConfig.Part.NETWORK));
+        new NodePreflight(checks).checkPodNetwork(Set.of(AgentConfig.Part.NETWORK));
         assertTrue(warnings.getFirst().contains("allowed-destinations"));
     }
 }

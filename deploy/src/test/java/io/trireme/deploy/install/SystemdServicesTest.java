@@ -38,7 +38,7 @@ final class SystemdServicesTest {
                         List.of(
                                 "sh",
                                 "-c",
-                                "echo \"$*\" >>\"$0\"; case $* in id* | *is-active*) exit 1 ;; esac",
+                                "echo \"$*\" >>\"$0\"; case $* in id*) exit 1 ;; esac",
                                 root.resolve("calls").toString()));
     }
 
@@ -82,7 +82,7 @@ final class SystemdServicesTest {
                         "chown --recursive trireme:trireme /etc/trireme/pki",
                         "chgrp trireme /etc/trireme /etc/trireme/server.yaml",
                         "systemctl daemon-reload",
-                        "systemctl enable --now trireme-server.service"),
+                        "systemctl enable --now --no-block trireme-server.service"),
                 takeCalls());
         assertTrue(Files.readString(unit).contains("\nExecStart=./../"), Files.readString(unit));
         assertEquals(
@@ -94,7 +94,7 @@ final class SystemdServicesTest {
         services.remove(Service.SERVER);
         assertEquals(
                 List.of(
-                        "systemctl is-active --quiet trireme-server.service",
+                        "systemctl show --property=SubState,Job trireme-server.service",
                         "systemctl disable --now trireme-server.service",
                         "systemctl daemon-reload"),
                 takeCalls());
@@ -130,7 +130,7 @@ final class SystemdServicesTest {
         assertEquals(
                 List.of(
                         "systemctl daemon-reload",
-                        "systemctl enable --now trireme-agent.service",
+                        "systemctl enable --now --no-block trireme-agent.service",
                         "systemctl disable --now trireme-agent.service"),
                 takeCalls());
         assertTrue(Files.exists(unit));

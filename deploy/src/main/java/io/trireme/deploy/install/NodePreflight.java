@@ -1,0 +1,212 @@
+package io.trireme.deploy.install;
+
+import io.trireme.deploy.config.HostPort;
+import io.trireme.node.agent.AgentConfig;
+import io.trireme.node.agent.NodeMachine;
+import io.trireme.node.cri.ContainerdConfig;
+import io.trireme.node.kubelet.cgroup.PodCgroups;
+import io.trireme.node.linux.CommandException;
+import io.trireme.node.linux.Commands;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The checks of a machine that is to run pods. */
+final class NodePreflight {
+    private static final List<Path> CNI_DIRECTORIES =
+            Stream.of("/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni").map(Path::of).toList();
+    private static final List<String> CNI_PLUGINS =
+            List.of("bridge", "host-local", "portmap", "loopback");
+
+    /** No program uses this address, so only one that listens on all addresses holds it. */
+    private static final InetSocketAddress SPARE_DNS_PORT =
+            new InetSocketAddress(InetAddress.ofLiteral("127.0.53.53"), 53);
+
+    private final Preflight checks;
+    private final Commands commands = new Commands();
+
+    NodePreflight(Preflight checks) {
+        this.checks = checks;
+    }
+
+    /**
+     * @param isNew whether this is the first run on the machine
+     */
+    void check(AgentConfig agent, boolean isNew) throws IOException, InterruptedException {
+        checkProgram("nft", "nftables");
+        checkProgram("ip", "iproute2");
+        checkProgram("conntrack", "conntrack");
+        checkPodNetwork(agent.disabled());
+        if (agent.runs(AgentConfig.Part.NETWORK)) {
+            checkFirewall();
+        }
+        if (agent.runs(AgentConfig.Part.DNS)) {
+            checkDnsPort(SPARE_DNS_PORT);
+        }
+        if (agent.runs(AgentConfig.Part.KUBELET)) {
+            PodCgroups.findKernelProblem(PodCgroups.MOUNT).ifPresent(checks::fail);
+            checkKubelet(agent, isNew);
+        }
+    }
+
+    void checkPodNetwork(Set<AgentConfig.Part> disabled) {
+        if (disabled.contains(AgentConfig.Part.NETWORK)) {
+            checks.warn(
+                    "the pod network is disabled; give your CNI plugin the range cluster-cidr, or add its own to allowed-destinations, or servers cannot call webhooks (docs/add-ons.md)");
+        }
+    }
+
+    private void checkKubelet(AgentConfig agent, boolean isNew) throws InterruptedException {
+        checks.checkPort(
+                new HostPort(agent.nodeAddress().getHostAddress(), agent.kubelet().port()),
+                "the kubelet");
+        try {
+            var machine = new NodeMachine(agent);
+            if (machine.usesSystemdCgroups()) {
+                checkSystemBus();
+            }
+            if (isNew) {
+                checkNoPods(machine.pods());
+            }
+            if (agent.runs(AgentConfig.Part.NETWORK)) {
+                checkCni(machine.runtimeConfig(), agent.cniConfigDirectory(), CNI_DIRECTORIES);
+            }
+        } catch (IOException e) {
+            checks.fail(
+                    e.getMessage()
+                            + "; install and start containerd with its CRI plugin enabled (Debian: apt-get install containerd runc)");
+        }
+    }
+
+    /** The agent would kill another kubelet's pods, and so would the clean-up after a failure. */
+    void checkNoPods(List<String> pods) {
+        if (!pods.isEmpty()) {
+            checks.fail(
+                    "the container runtime has pods of another kubelet, such as "
+                            + pods.getFirst()
+                            + "; remove them with `kubeadm reset` or `crictl rmp --all --force`");
+        }
+    }
+
+    private void checkProgram(String program, String debianPackage) {
+        if (!isOnPath(program)) {
+            checks.fail(
+                    program + " is not on the PATH; on Debian: apt-get install " + debianPackage);
+        }
+    }
+
+    private static boolean isOnPath(String program) {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+    }
+
+    /**
+     * @param installed the directories into which packages put plugins
+     */
+    void checkCni(ContainerdConfig runtime, Path configDirectory, List<Path> installed) {
+        runtime.findCniConfigDirectory()
+                .filter(read -> !realPath(read).equals(realPath(configDirectory)))
+                .ifPresent(
+                        read ->
+                                checks.fail(
+                                        "containerd reads CNI configuration from %s, and the agent writes to %s; change conf_dir in /etc/containerd/config.toml, and restart containerd"
+                                                .formatted(read, configDirectory)));
+        List<Path> searched = runtime.cniPluginDirectories();
+        if (searched.isEmpty()) {
+            if (!missingPlugins(installed).isEmpty()) {
+                checks.warn(
+                        "found no CNI plugins in "
+                                + installed
+                                + "; install the package containernetworking-plugins");
+            }
+            return;
+        }
+        List<String> missing = missingPlugins(searched);
+        if (!missing.isEmpty()) {
+            Path target = searched.getFirst();
+            String remedy =
+                    installed.stream()
+                            .filter(directory -> missingPlugins(List.of(directory)).isEmpty())
+                            .findFirst()
+                            .map(
+                                    source ->
+                                            "run: mkdir -p %1$s && cp -n %2$s/* %1$s/"
+                                                    .formatted(target, source))
+                            .orElse("install the package containernetworking-plugins");
+            checks.fail(
+                    "containerd looks for CNI plugins in %s, which lacks %s; %s"
+                            .formatted(target, String.join(", ", missing), remedy));
+        }
+    }
+
+    private static Path realPath(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException _) {
+            // The agent creates a missing directory.
+            return path.normalize();
+        }
+    }
+
+    private static List<String> missingPlugins(List<Path> directories) {
+        return CNI_PLUGINS.stream()
+                .filter(
+                        plugin ->
+                                directories.stream()
+                                        .noneMatch(
+                                                directory ->
+                                                        Files.isExecutable(
+                                                                directory.resolve(plugin))))
+                .toList();
+    }
+
+    void checkDnsPort(InetSocketAddress address) {
+        try (var _ = new DatagramSocket(address);
+                var tcp = new ServerSocket()) {
+            tcp.bind(address);
+        } catch (IOException e) {
+            checks.fail(
+                    "the cluster DNS cannot use port %1$d: %2$s; `ss -lunp sport = %1$d` shows the program that listens on all addresses. Give it single addresses (dnsmasq: bind-interfaces)"
+                            .formatted(address.getPort(), e.getMessage()));
+        }
+    }
+
+    private void checkFirewall() throws InterruptedException {
+        try {
+            String ufw = isOnPath("ufw") ? commands.run("ufw", "status", "verbose") : "";
+            if (HostFirewall.isUfwActive(ufw)) {
+                HostFirewall.findUfwProblem(ufw).ifPresent(checks::fail);
+            } else if (isOnPath("nft")) {
+                HostFirewall.suspects(commands.run("nft", "--terse", "list", "ruleset"))
+                        .forEach(checks::warn);
+            }
+        } catch (CommandException e) {
+            checks.warn("cannot read the firewall's rules: " + e.getMessage());
+        }
+    }
+
+    private void checkSystemBus() throws InterruptedException {
+        try {
+            commands.run(
+                    "busctl",
+                    "call",
+                    "org.freedesktop.systemd1",
+                    "/",
+                    "org.freedesktop.DBus.Peer",
+                    "Ping");
+        } catch (CommandException e) {
+            checks.fail(
+                    "the runtime uses the systemd cgroup driver, but "
+                            + e.getMessage()
+                            + "; install and start dbus, or set SystemdCgroup = false");
+        }
+    }
+}
