@@ -12,7 +12,7 @@ Summary: Highly available Kubernetes with its store built in
 License: Apache-2.0
 AutoReqProv: no
 Requires: bash, libstdc++, shadow-utils, tar, containerd, containernetworking-plugins, nftables, conntrack-tools, iproute
-Recommends: busybox
+Recommends: busybox, iptables
 
 %description
 The control plane is three servers of one process each, and every node runs one

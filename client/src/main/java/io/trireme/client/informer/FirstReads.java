@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * A limit on how many informers read their initial state at once. The informers of a process start
  * together, and these reads are expensive in a cold JVM. Without a limit they would delay
  * everything else in the process, including Lease renewals. An informer proceeds without a turn
- * only if no turn has ended for a while, so unreadable kinds do not block the others for long, and
- * a slow machine keeps the limit.
+ * only if no read has succeeded for a while, so unreadable kinds do not block the others for long,
+ * and a slow machine keeps the limit.
  */
 public final class FirstReads {
     private static final int COUNT_MAX = 3;
@@ -18,7 +18,7 @@ public final class FirstReads {
 
     private final Semaphore turns = new Semaphore(COUNT_MAX, true);
 
-    private final AtomicLong ended = new AtomicLong();
+    private final AtomicLong finished = new AtomicLong();
     private final Duration stallMax;
 
     public FirstReads() {
@@ -31,13 +31,13 @@ public final class FirstReads {
 
     /** Waits for a turn, which lasts until it is closed. */
     Turn take() throws InterruptedException {
-        long endedBefore;
+        long finishedBefore;
         do {
-            endedBefore = ended.get();
+            finishedBefore = finished.get();
             if (turns.tryAcquire(stallMax.toMillis(), TimeUnit.MILLISECONDS)) {
                 return new Turn(true);
             }
-        } while (ended.get() != endedBefore);
+        } while (finished.get() != finishedBefore);
         return new Turn(false);
     }
 
@@ -49,11 +49,16 @@ public final class FirstReads {
             this.held = held;
         }
 
+        /** Ends the turn after a read that succeeded. */
+        void finish() {
+            finished.incrementAndGet();
+            close();
+        }
+
         @Override
         public void close() {
             if (held) {
                 held = false;
-                ended.incrementAndGet();
                 turns.release();
             }
         }

@@ -124,6 +124,7 @@ final class Reflector<T extends HasMetadata> {
                 }
             }
             listFullState();
+            turn.finish();
         }
     }
 
@@ -167,7 +168,7 @@ final class Reflector<T extends HasMetadata> {
                             guard.finish();
                             guarding.join();
                             replace(objects, object.getMetadata().getResourceVersion());
-                            turn.close();
+                            turn.finish();
                             followOpen(watch);
                             return;
                         }

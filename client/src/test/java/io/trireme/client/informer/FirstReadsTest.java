@@ -23,7 +23,7 @@ class FirstReadsTest {
     }
 
     @Test
-    void informerKeepsWaitingWhileTurnsEnd() throws Exception {
+    void informerKeepsWaitingWhileReadsSucceed() throws Exception {
         var stallMax = Duration.ofSeconds(2);
         var reads = new FirstReads(stallMax);
         var held = List.of(reads.take(), reads.take(), reads.take());
@@ -31,7 +31,7 @@ class FirstReadsTest {
         long began = System.nanoTime();
         var last = waitingFor(reads);
 
-        held.getFirst().close();
+        held.getFirst().finish();
 
         next.get();
         last.get();

@@ -12,9 +12,12 @@ import java.util.stream.Stream;
 final class HostFirewall {
     private static final String BRIDGE = "trireme0";
     private static final Pattern UFW_INPUT =
-            Pattern.compile("allow \\(incoming\\)|on trireme0 +ALLOW IN");
-    private static final Pattern UFW_FORWARD =
-            Pattern.compile("allow \\(routed\\)|ALLOW FWD .* on trireme0");
+            Pattern.compile(
+                    "(?m)allow \\(incoming\\)|on trireme0 +ALLOW IN|^(Anywhere|53)\\b.*ALLOW IN +\\S+/\\d+");
+    private static final Pattern UFW_FROM_PODS =
+            Pattern.compile("allow \\(routed\\)|ALLOW FWD .*(on trireme0|/\\d+)");
+    private static final Pattern UFW_TO_PODS =
+            Pattern.compile("allow \\(routed\\)|/\\d+ +ALLOW FWD");
     private static final Pattern DROPS =
             Pattern.compile("hook (input|forward) .*policy drop|^table inet firewalld ");
 
@@ -25,10 +28,13 @@ final class HostFirewall {
     }
 
     /**
+     * A rule for any range counts as one for pods, because a worker does not know their range yet.
+     *
      * @param status the output of {@code ufw status verbose}
      */
     static Optional<String> findUfwProblem(String status) {
-        return UFW_INPUT.matcher(status).find() && UFW_FORWARD.matcher(status).find()
+        return Stream.of(UFW_INPUT, UFW_FROM_PODS, UFW_TO_PODS)
+                        .allMatch(rule -> rule.matcher(status).find())
                 ? Optional.empty()
                 : Optional.of(
                         "ufw drops pods' traffic and DNS queries; run, with your cluster-cidr if it differs: ufw allow in on trireme0 && ufw route allow in on trireme0 && ufw route allow to 10.244.0.0/16");

@@ -47,6 +47,9 @@ final class NodePreflight {
         checkPodNetwork(agent.disabled());
         if (agent.runs(AgentConfig.Part.NETWORK)) {
             checkFirewall();
+            if (!isOnPath("iptables")) {
+                checks.warn("iptables is not on the PATH, so pods with a hostPort cannot start");
+            }
         }
         if (agent.runs(AgentConfig.Part.DNS)) {
             checkDnsPort(SPARE_DNS_PORT);

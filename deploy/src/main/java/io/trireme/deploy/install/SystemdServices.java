@@ -131,7 +131,7 @@ final class SystemdServices implements Services {
                         .lines()
                         .toList();
         boolean queued =
-                state.contains("SubState=dead")
+                (state.contains("SubState=dead") || state.contains("SubState=failed"))
                         && state.stream().anyMatch(line -> line.matches("Job=\\d+"));
         return queued || state.contains("SubState=start") || state.contains("SubState=running");
     }

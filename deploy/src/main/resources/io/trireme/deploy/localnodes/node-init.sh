@@ -48,6 +48,8 @@ done
 mount --bind /proc/sys/net /proc/sys/net
 mount --rbind /proc/sys /proc/sys
 mount -o remount,bind,ro /proc/sys
+# A pod in a user namespace may mount /proc only if one mount of it has nothing on top.
+mount -t proc -o X-mount.mkdir proc /run/trireme/proc
 mount --make-rshared / # new peer groups: mounts propagate within the node, never to the host
 
 # Bash reaps children while it waits for input that never comes. The pipe also marks the node as booted.

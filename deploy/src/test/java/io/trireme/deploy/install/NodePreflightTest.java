@@ -62,9 +62,14 @@ final class NodePreflightTest {
         String input = "Anywhere on trireme0       ALLOW IN    Anywhere\n";
         String forward = "Anywhere                   ALLOW FWD   Anywhere on trireme0\n";
 
-        assertTrue(HostFirewall.findUfwProblem(status + input).isPresent());
-        assertTrue(HostFirewall.findUfwProblem(status + forward).isPresent());
-        assertTrue(HostFirewall.findUfwProblem(status + input + forward).isEmpty());
+        String toPods = "10.244.0.0/16              ALLOW FWD   Anywhere\n";
+        String byAddress = "Anywhere ALLOW IN 10.244.0.0/16\nAnywhere ALLOW FWD 10.244.0.0/16\n";
+
+        for (String two : List.of(input + forward, input + toPods, forward + toPods)) {
+            assertTrue(HostFirewall.findUfwProblem(status + two).isPresent(), two);
+        }
+        assertTrue(HostFirewall.findUfwProblem(status + input + forward + toPods).isEmpty());
+        assertTrue(HostFirewall.findUfwProblem(status + byAddress + toPods).isEmpty());
     }
 
     @Test

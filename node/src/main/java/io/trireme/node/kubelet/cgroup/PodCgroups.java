@@ -13,11 +13,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** The cgroups of all pods and of their QoS classes. Any thread may call it. */
+/** The cgroups of all pods and of their QoS classes. Only a pod's worker changes its cgroup. */
 public final class PodCgroups {
     public static final Path MOUNT = Path.of("/sys/fs/cgroup");
 
@@ -28,7 +29,7 @@ public final class PodCgroups {
     private final ReentrantLock lock = new ReentrantLock();
 
     /** The limits that were written, so that a sync without a change writes nothing. */
-    private final Map<Path, ResourceLimits> applied = new HashMap<>();
+    private final Map<Path, ResourceLimits> applied = new ConcurrentHashMap<>();
 
     /** By pod uid. The Burstable class weighs as much as its pods together. */
     private final Map<String, Long> burstableMillicores = new HashMap<>();
@@ -98,16 +99,16 @@ public final class PodCgroups {
     public void apply(Pod pod, ResourceLimits limits) throws IOException, InterruptedException {
         String uid = pod.getMetadata().getUid();
         CgroupName qosClass = CgroupName.ofClass(pod);
-        lock.lock();
+        lock.lockInterruptibly();
         try {
             if (qosClass.equals(CgroupName.BURSTABLE)) {
                 burstableMillicores.put(uid, PodResources.requests(pod).amount(Amounts.CPU));
             }
             applyClasses();
-            apply(qosClass.pod(uid), limits);
         } finally {
             lock.unlock();
         }
+        apply(qosClass.pod(uid), limits);
     }
 
     /** Call it only while nothing of the pod runs. Returns whether the limits are enforced. */
@@ -118,19 +119,19 @@ public final class PodCgroups {
     }
 
     public void remove(String podUid) throws IOException, InterruptedException {
-        lock.lock();
+        var cgroups =
+                Stream.of(CgroupName.KUBEPODS, CgroupName.BURSTABLE, CgroupName.BEST_EFFORT)
+                        .map(qosClass -> path(qosClass.pod(podUid)))
+                        .toList();
+        for (Path cgroup : cgroups) {
+            applied.remove(cgroup);
+            files.remove(cgroup);
+        }
+        if (systemd.getAsBoolean()) {
+            slices.stop(cgroups);
+        }
+        lock.lockInterruptibly();
         try {
-            var cgroups =
-                    Stream.of(CgroupName.KUBEPODS, CgroupName.BURSTABLE, CgroupName.BEST_EFFORT)
-                            .map(qosClass -> path(qosClass.pod(podUid)))
-                            .toList();
-            for (Path cgroup : cgroups) {
-                applied.remove(cgroup);
-                files.remove(cgroup);
-            }
-            if (systemd.getAsBoolean()) {
-                slices.stop(cgroups);
-            }
             if (burstableMillicores.remove(podUid) != null) {
                 applyClasses();
             }
@@ -146,9 +147,10 @@ public final class PodCgroups {
         apply(CgroupName.BEST_EFFORT, ResourceLimits.of(0, 0, 0));
     }
 
-    private void apply(CgroupName name, ResourceLimits limits)
+    private void apply(CgroupName name, ResourceLimits wanted)
             throws IOException, InterruptedException {
         Path cgroup = path(name);
+        var limits = systemd.getAsBoolean() ? SystemdSlices.rounded(wanted) : wanted;
         if (!limits.equals(applied.get(cgroup))) {
             applied.remove(cgroup);
             if (systemd.getAsBoolean()) {

@@ -17,15 +17,21 @@ import java.util.stream.Stream;
 final class SystemdSlices {
     private static final String INFINITY = Long.toUnsignedString(-1);
 
-    /** systemd stores a quota in whole percent, rounded down. */
-    private static final long PERCENT_MICROS = 10_000;
-
     private final Commands commands;
     private final boolean unified;
 
     SystemdSlices(Commands commands, boolean unified) {
         this.commands = commands;
         this.unified = unified;
+    }
+
+    /** systemd keeps a quota in whole percent. runc rounds a container's up too. */
+    static ResourceLimits rounded(ResourceLimits limits) {
+        long percent = ResourceLimits.CPU_PERIOD_MICROS / 100;
+        return new ResourceLimits(
+                limits.cpuShares(),
+                Math.ceilDiv(limits.cpuQuotaMicros(), percent) * percent,
+                limits.memoryBytes());
     }
 
     /** Starts the slice if necessary, and sets its limits. */
@@ -40,7 +46,7 @@ final class SystemdSlices {
                                 unified ? CgroupFileSystem.weight(limits) : limits.cpuShares()),
                         "CPUQuotaPerSecUSec",
                         "t",
-                        orInfinity(Math.ceilDiv(quota, PERCENT_MICROS) * PERCENT_MICROS),
+                        orInfinity(quota),
                         unified ? "MemoryMax" : "MemoryLimit",
                         "t",
                         orInfinity(limits.memoryBytes()),

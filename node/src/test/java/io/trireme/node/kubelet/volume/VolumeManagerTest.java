@@ -210,7 +210,7 @@ final class VolumeManagerTest {
         assertEquals("644", mode(root.resolve("a/f")));
         assertEquals(
                 List.of(
-                        mount("/v", config).setReadonly(true).build(),
+                        mount("/v", config).setReadonly(true).setSelinuxRelabel(true).build(),
                         mount("/d", root.resolve("a/b"))
                                 .setPropagation(Cri.MountPropagation.PROPAGATION_BIDIRECTIONAL)
                                 .build(),
