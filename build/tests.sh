@@ -35,6 +35,15 @@ need_test_programs() {
   need_without_service promtool "it tests the alerts" prometheus promtool
 }
 
+need_add_on_programs() {
+  need curl "tests call an Ingress with it" curl
+  need_without_service docker-registry "tests pull images from it" docker-registry
+  PATH=$PATH:$PWD/target/tools/traefik/bin
+  if command -v traefik >/dev/null; then return 0; fi
+  command -v micromamba >/dev/null || fail "traefik is missing; put it on the PATH, or install micromamba"
+  micromamba create -q -y -p "$PWD/target/tools/traefik" -c conda-forge traefik
+}
+
 lint() {
   (cd deploy && npm ci --ignore-scripts --no-audit --no-fund && npm test)
   find trireme .ci build deploy/packaging ./*/src -type f \
@@ -72,6 +81,7 @@ run_tests() {
   else
     need_build_programs
     need_test_programs
+    [[ $groups != *add-ons* ]] || need_add_on_programs
     lint
     [ "$(id -u)" = 0 ] || groups="${groups:+$groups&}!root"
   fi

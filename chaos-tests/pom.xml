@@ -12,7 +12,7 @@
   <description>Faults against real processes, histories checked</description>
   <properties>
     <!-- Scenarios that verify leaves out; the profile chaos runs them too. -->
-    <faults.groups.excluded>chaos,overload,upgrade</faults.groups.excluded>
+    <faults.groups.excluded>add-ons,chaos,overload,upgrade</faults.groups.excluded>
   </properties>
   <dependencies>
     <!-- What `./trireme` runs must be packaged before the tests start it. The install test boots its machines with it. -->
@@ -28,6 +28,7 @@
     <!-- The two independent clients whose flows the tests in io.trireme.clients drive. -->
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.kubernetes</groupId><artifactId>client-java</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.javaoperatorsdk</groupId><artifactId>operator-framework-core</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

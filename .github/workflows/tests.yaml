@@ -28,7 +28,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # `scenarios` needs the recordings, and `apply` a kube-apiserver.
+        # `scenarios` needs the recordings, `apply` a kube-apiserver, and `add-ons` Traefik.
         step: [simulation, fuzz, chaos, overload, restarts, package, upgrade, power-cuts, random-faults]
     steps:
       - uses: actions/checkout@v4

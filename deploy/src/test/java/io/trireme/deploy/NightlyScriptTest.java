@@ -56,6 +56,7 @@ final class NightlyScriptTest {
                         "simulation passed",
                         "fuzz passed",
                         "apply passed",
+                        "add-ons passed",
                         "chaos FAILED",
                         "overload FAILED",
                         "restarts passed",
