@@ -10,9 +10,9 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.SharedSecrets;
 import io.trireme.node.announce.Announcer;
-import io.trireme.node.announce.SocketNamespace;
 import io.trireme.node.announce.VirtualIp;
 import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.linux.SocketNamespace;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,5 +1,7 @@
 package io.trireme.node.announce;
 
+import io.trireme.node.linux.SocketNamespace;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,9 @@
 package io.trireme.node.announce;
 
-import static io.trireme.node.announce.NativeSocket.struct;
+import static io.trireme.node.linux.NativeSocket.struct;
+
+import io.trireme.node.linux.NativeSocket;
+import io.trireme.node.linux.SocketNamespace;
 
 import java.io.IOException;
 import java.net.Inet4Address;

@@ -8,9 +8,9 @@ import io.trireme.node.NodeContext;
 import io.trireme.node.announce.Announcer;
 import io.trireme.node.announce.Candidacy;
 import io.trireme.node.announce.ExpiringAddresses;
-import io.trireme.node.announce.SocketNamespace;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.Nftables;
+import io.trireme.node.linux.SocketNamespace;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Wakeup;
 

@@ -1,6 +1,7 @@
 package io.trireme.node.announce;
 
 import io.trireme.node.linux.NetworkNamespace;
+import io.trireme.node.linux.SocketNamespace;
 import io.trireme.node.network.TestHost;
 
 import java.io.IOException;

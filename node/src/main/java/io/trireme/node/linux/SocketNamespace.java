@@ -1,4 +1,4 @@
-package io.trireme.node.announce;
+package io.trireme.node.linux;
 
 import java.io.IOException;
 

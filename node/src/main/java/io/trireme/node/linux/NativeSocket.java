@@ -1,4 +1,4 @@
-package io.trireme.node.announce;
+package io.trireme.node.linux;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
@@ -26,9 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 // The launcher enables native access, and every buffer comes from struct.
 @SuppressWarnings({"restricted", "ByteBufferBackingArray"})
-final class NativeSocket implements AutoCloseable {
-    static final int SOCK_DGRAM = 2;
-    static final int SOCK_RAW = 3;
+public final class NativeSocket implements AutoCloseable {
+    public static final int SOCK_DGRAM = 2;
+    public static final int SOCK_RAW = 3;
 
     private static final int NONBLOCK_AND_CLOEXEC = 0x80800;
     private static final int EINTR = 4;
@@ -54,7 +54,8 @@ final class NativeSocket implements AutoCloseable {
         this.descriptor = descriptor;
     }
 
-    static NativeSocket open(SocketNamespace namespace, int family, int type) throws IOException {
+    public static NativeSocket open(SocketNamespace namespace, int family, int type)
+            throws IOException {
         return new NativeSocket(
                 namespace.create(
                         () ->
@@ -64,34 +65,34 @@ final class NativeSocket implements AutoCloseable {
     }
 
     /** A zeroed C structure. */
-    static ByteBuffer struct(int bytes) {
+    public static ByteBuffer struct(int bytes) {
         return ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
     }
 
-    void bind(ByteBuffer address) throws IOException {
+    public void bind(ByteBuffer address) throws IOException {
         check("bind", call("bind", descriptor, address.array(), address.capacity()));
     }
 
-    void setOption(int level, int name, ByteBuffer value) throws IOException {
+    public void setOption(int level, int name, ByteBuffer value) throws IOException {
         check(
                 "setsockopt",
                 call("setsockopt", descriptor, level, name, value.array(), value.capacity()));
     }
 
     /** Runs an ioctl on a device's {@code struct ifreq}, and returns the bytes after the name. */
-    ByteBuffer queryDevice(int request, String device) throws IOException {
+    public ByteBuffer queryDevice(int request, String device) throws IOException {
         byte[] ifreq = Arrays.copyOf(device.getBytes(UTF_8), 40);
         check("device " + device, call("ioctl", descriptor, request, ifreq));
         return struct(ifreq.length - NAME_BYTES)
                 .put(0, ifreq, NAME_BYTES, ifreq.length - NAME_BYTES);
     }
 
-    int deviceIndex(String device) throws IOException {
+    public int deviceIndex(String device) throws IOException {
         return queryDevice(0x8933 /* SIOCGIFINDEX */, device).getInt(0);
     }
 
     /** Drops the message if a queue is full, as the network may. */
-    void send(byte[] message) throws IOException {
+    public void send(byte[] message) throws IOException {
         int result = call("send", descriptor, message, message.length);
         if (result != -EAGAIN && result != -ENOBUFS) {
             check("send", result);
@@ -99,7 +100,7 @@ final class NativeSocket implements AutoCloseable {
     }
 
     /** Returns the size of the next message, or -1 if there is none. */
-    int receive(byte[] message, ByteBuffer sender) throws IOException {
+    public int receive(byte[] message, ByteBuffer sender) throws IOException {
         byte[] senderSize = struct(4).putInt(sender.capacity()).array();
         int result =
                 call(
@@ -114,7 +115,7 @@ final class NativeSocket implements AutoCloseable {
     }
 
     /** Waits until one of the sockets has a message, a signal arrives, or the time is over. */
-    static void awaitMessage(List<NativeSocket> sockets, long millis) throws IOException {
+    public static void awaitMessage(List<NativeSocket> sockets, long millis) throws IOException {
         ByteBuffer list = struct(8 * sockets.size());
         for (NativeSocket socket : sockets) {
             list.putInt(socket.descriptor).putShort((short) POLLIN).putShort((short) 0);
@@ -132,7 +133,7 @@ final class NativeSocket implements AutoCloseable {
     }
 
     /** Returns a result that is not a negated errno. */
-    static int check(String subject, int result) throws IOException {
+    public static int check(String subject, int result) throws IOException {
         if (result >= 0) {
             return result;
         }
