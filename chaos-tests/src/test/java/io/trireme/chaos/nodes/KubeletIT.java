@@ -388,6 +388,13 @@ class KubeletIT {
                 "for port in 18080 18081; do until timeout 10 wget -qO- $NODE:$port >>/out/names; do sleep 0.2; done; done";
         namespace.run("client", "node-3", "NODE=" + address + "; " + fetch);
         await().until(() -> namespace.lines("node-3", "names"), List.of("mapped", NODE)::equals);
+
+        // As a firewall does when it reloads.
+        nodes.on(NODE).output("iptables", "--table", "nat", "--flush");
+        namespace.run("after-flush", "node-3", "NODE=" + address + "; " + fetch);
+        await().until(
+                        () -> namespace.lines("node-3", "names"),
+                        List.of("mapped", NODE, "mapped", NODE)::equals);
     }
 
     @Test

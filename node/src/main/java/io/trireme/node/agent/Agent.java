@@ -23,6 +23,8 @@ import io.trireme.node.kubelet.server.KubeletServerConfig;
 import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
 import io.trireme.node.kubelet.wiring.Kubelet;
+import io.trireme.node.linux.KernelMonitor;
+import io.trireme.node.linux.SocketNamespace;
 import io.trireme.node.loadbalancer.ServiceAnnouncer;
 import io.trireme.node.network.NetworkGate;
 import io.trireme.node.network.PodNetwork;
@@ -64,6 +66,7 @@ public final class Agent implements AutoCloseable {
     private DataDirectory directory;
     private ClusterConnection cluster;
     private NodeContext node;
+    private KernelMonitor kernel;
 
     private Agent(AgentConfig config) {
         this.config = config;
@@ -126,26 +129,33 @@ public final class Agent implements AutoCloseable {
 
     private void startParts() throws IOException, InterruptedException {
         InetAddress clusterDns = clusterDns();
+        kernel = add(new KernelMonitor(SocketNamespace.OF_THIS_PROCESS));
         if (config.runs(AgentConfig.Part.NETWORK)) {
-            add(
-                    PodNetwork.open(
-                            new PodNetworkConfig(
-                                    config.cniConfigDirectory(),
-                                    config.dataDirectory().resolve("ipam")),
-                            node));
+            var network =
+                    add(
+                            PodNetwork.open(
+                                    new PodNetworkConfig(
+                                            config.cniConfigDirectory(),
+                                            config.dataDirectory().resolve("ipam")),
+                                    node));
+            network.watch(kernel);
         }
         if (config.runs(AgentConfig.Part.PROXY)) {
             var proxy = add(ServiceProxy.open(node, config.proxyPorts()));
+            proxy.watch(kernel);
             if (config.runs(AgentConfig.Part.LOAD_BALANCER)) {
-                add(ServiceAnnouncer.open(node, proxy::isForwarding));
+                add(ServiceAnnouncer.open(node, proxy::isForwarding)).watch(kernel);
             }
         }
         if (config.runs(AgentConfig.Part.DNS)) {
             var dns = config.dns();
-            add(
-                    ClusterDns.open(
-                            new ClusterDnsConfig(clusterDns, dns.domain(), dns.resolvConf()),
-                            node));
+            var server =
+                    add(
+                            ClusterDns.open(
+                                    new ClusterDnsConfig(
+                                            clusterDns, dns.domain(), dns.resolvConf()),
+                                    node));
+            server.watch(kernel);
         }
         NetworkGate gate = startNetworkPolicy(clusterDns);
         if (config.runs(AgentConfig.Part.KUBELET)) {
@@ -167,7 +177,9 @@ public final class Agent implements AutoCloseable {
             return NetworkGate.OPEN;
         }
         var builtInDns = Optional.of(clusterDns).filter(_ -> config.runs(AgentConfig.Part.DNS));
-        return add(PolicyEnforcer.open(marker, builtInDns, node));
+        var enforcer = add(PolicyEnforcer.open(marker, builtInDns, node));
+        enforcer.watch(kernel);
+        return enforcer;
     }
 
     private void startKubelet(InetAddress clusterDns, NetworkGate gate) throws IOException {

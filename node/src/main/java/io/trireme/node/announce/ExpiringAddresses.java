@@ -18,7 +18,6 @@ public record ExpiringAddresses(SocketNamespace namespace, String device) {
     /** The metric that tells these addresses from all others in {@code ip address show}. */
     public static final int METRIC = 116;
 
-    private static final int AF_NETLINK = 16;
     private static final int RTM_NEWADDR = 20;
     private static final int RTM_DELADDR = 21;
     private static final int REQUEST_AND_ACK = 0x5;
@@ -52,7 +51,8 @@ public record ExpiringAddresses(SocketNamespace namespace, String device) {
     private int request(int type, int flags, InetAddress address, int lifetimeSeconds)
             throws IOException {
         byte[] bytes = address.getAddress();
-        try (var socket = NativeSocket.open(namespace, AF_NETLINK, NativeSocket.SOCK_RAW)) {
+        try (var socket =
+                NativeSocket.open(namespace, NativeSocket.AF_NETLINK, NativeSocket.SOCK_RAW)) {
             ByteBuffer message = struct(68 + 2 * bytes.length);
             message.putInt(message.capacity())
                     .putShort((short) type)

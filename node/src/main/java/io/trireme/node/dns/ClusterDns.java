@@ -7,6 +7,7 @@ import io.trireme.node.NodeContext;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Nftables;
 
 import org.slf4j.Logger;
@@ -15,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.HashMap;
@@ -49,7 +51,7 @@ public final class ClusterDns implements AutoCloseable {
     private final Forwarder forwarder;
     private final Responder responder;
     private final Peers peers;
-    private final Semaphore nodesChanged = new Semaphore(0);
+    private final Semaphore wakeUp = new Semaphore(0);
     private final Thread thread = Thread.ofVirtual().name("cluster-dns").unstarted(this::run);
 
     // The thread owns the fields below.
@@ -74,9 +76,15 @@ public final class ClusterDns implements AutoCloseable {
     /** Returns at once. What fails later, such as binding a port, is logged and retried. */
     public static ClusterDns open(ClusterDnsConfig config, NodeContext context) {
         var dns = new ClusterDns(config, context);
-        dns.peers.onChange(dns.nodesChanged::release);
+        dns.peers.onChange(dns.wakeUp::release);
         dns.thread.start();
         return dns;
+    }
+
+    /** Restores the address and the table as soon as the monitor reports their removal. */
+    public void watch(KernelMonitor kernel) {
+        kernel.onRoutingChange(wakeUp::release);
+        FailoverRules.watch(kernel, config.address(), wakeUp::release);
     }
 
     private void run() {
@@ -86,9 +94,9 @@ public final class ClusterDns implements AutoCloseable {
                 sync();
                 // A node that has just changed may need a moment until its DNS server answers.
                 Thread.sleep(PAUSE_MIN);
-                if (nodesChanged.tryAcquire(
+                if (wakeUp.tryAcquire(
                         backoff.next().minus(PAUSE_MIN).toMillis(), TimeUnit.MILLISECONDS)) {
-                    nodesChanged.drainPermits();
+                    wakeUp.drainPermits();
                     backoff.reset();
                 }
             }
@@ -124,8 +132,8 @@ public final class ClusterDns implements AutoCloseable {
     }
 
     /** With host scope, the kernel never picks the address as the source of other traffic. */
-    private void addAddress() throws InterruptedException {
-        if (!addressAdded) {
+    private void addAddress() throws IOException, InterruptedException {
+        if (!addressAdded || NetworkInterface.getByInetAddress(config.address()) == null) {
             commands.run(
                     "ip",
                     "address",
@@ -135,6 +143,9 @@ public final class ClusterDns implements AutoCloseable {
                     "lo",
                     "scope",
                     "host");
+            if (addressAdded) {
+                log.atWarn().log("cluster DNS address repaired");
+            }
             addressAdded = true;
         }
     }

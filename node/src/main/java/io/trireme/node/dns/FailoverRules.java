@@ -2,6 +2,7 @@ package io.trireme.node.dns;
 
 import io.netty.util.NetUtil;
 import io.trireme.node.linux.IpFamily;
+import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Nftables;
 
 import java.net.InetAddress;
@@ -87,7 +88,15 @@ final class FailoverRules {
 
     /** False after another program, such as a firewall that reloads, has flushed the table. */
     static boolean isLoaded(Nftables nftables, InetAddress dns) throws InterruptedException {
-        return nftables.isSetInUse(IpFamily.of(dns).nftHeader() + " trireme-dns", "unbound");
+        return nftables.isSetInUse(table(dns), "unbound");
+    }
+
+    static void watch(KernelMonitor kernel, InetAddress dns, Runnable listener) {
+        kernel.onChainEmpty(table(dns), "prerouting", listener);
+    }
+
+    private static String table(InetAddress dns) {
+        return IpFamily.of(dns).nftHeader() + " trireme-dns";
     }
 
     /** Unlike {@code getHostAddress}, this never appends a zone. */

@@ -131,15 +131,26 @@ public final class Commands {
             return process;
         }
         try {
-            Path file = Files.createTempFile("trireme-stdin-", "");
+            return startFromFile(builder, stdin, Path.of(System.getProperty("java.io.tmpdir")));
+        } catch (IOException first) {
+            // Rules must be repaired on a node whose disk is full or read-only.
             try {
-                return start(builder.redirectInput(Files.write(file, stdin).toFile()));
-            } finally {
-                Files.delete(file);
+                return startFromFile(builder, stdin, Path.of("/dev/shm"));
+            } catch (IOException e) {
+                e.addSuppressed(first);
+                throw new CommandException(
+                        "cannot store the input of " + argv.getFirst() + " in a temporary file", e);
             }
-        } catch (IOException e) {
-            throw new CommandException(
-                    "cannot store the input of " + argv.getFirst() + " in a temporary file", e);
+        }
+    }
+
+    private static Process startFromFile(ProcessBuilder builder, byte[] stdin, Path directory)
+            throws IOException {
+        Path file = Files.createTempFile(directory, "trireme-stdin-", "");
+        try {
+            return start(builder.redirectInput(Files.write(file, stdin).toFile()));
+        } finally {
+            Files.delete(file);
         }
     }
 

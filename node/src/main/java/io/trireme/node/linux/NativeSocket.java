@@ -27,6 +27,10 @@ import java.util.concurrent.ConcurrentHashMap;
 // The launcher enables native access, and every buffer comes from struct.
 @SuppressWarnings({"restricted", "ByteBufferBackingArray"})
 public final class NativeSocket implements AutoCloseable {
+    /** The result of {@link #receive} after a netlink socket's queue has overflowed. */
+    public static final int OVERRUN = -2;
+
+    public static final int AF_NETLINK = 16;
     public static final int SOCK_DGRAM = 2;
     public static final int SOCK_RAW = 3;
 
@@ -56,12 +60,25 @@ public final class NativeSocket implements AutoCloseable {
 
     public static NativeSocket open(SocketNamespace namespace, int family, int type)
             throws IOException {
+        return open(namespace, family, type, 0);
+    }
+
+    private static NativeSocket open(SocketNamespace namespace, int family, int type, int protocol)
+            throws IOException {
         return new NativeSocket(
                 namespace.create(
                         () ->
                                 check(
                                         "socket",
-                                        call("socket", family, type | NONBLOCK_AND_CLOEXEC))));
+                                        call(
+                                                "socket",
+                                                family,
+                                                type | NONBLOCK_AND_CLOEXEC,
+                                                protocol))));
+    }
+
+    static NativeSocket openNetlink(SocketNamespace namespace, int protocol) throws IOException {
+        return open(namespace, AF_NETLINK, SOCK_RAW, protocol);
     }
 
     /** A zeroed C structure. */
@@ -99,7 +116,7 @@ public final class NativeSocket implements AutoCloseable {
         }
     }
 
-    /** Returns the size of the next message, or -1 if there is none. */
+    /** Returns the size of the next message, -1 if there is none, or {@link #OVERRUN}. */
     public int receive(byte[] message, ByteBuffer sender) throws IOException {
         byte[] senderSize = struct(4).putInt(sender.capacity()).array();
         int result =
@@ -111,7 +128,11 @@ public final class NativeSocket implements AutoCloseable {
                         0,
                         sender.array(),
                         senderSize);
-        return result == -EAGAIN ? -1 : check("recvfrom", result);
+        return switch (-result) {
+            case EAGAIN -> -1;
+            case ENOBUFS -> OVERRUN;
+            default -> check("recvfrom", result);
+        };
     }
 
     /** Waits until one of the sockets has a message, a signal arrives, or the time is over. */

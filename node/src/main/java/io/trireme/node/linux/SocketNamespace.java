@@ -7,7 +7,7 @@ import java.io.IOException;
 public interface SocketNamespace {
     SocketNamespace OF_THIS_PROCESS = Creation::run;
 
-    /** A system call that returns a file descriptor. */
+    /** A system call whose result depends on the namespace, such as a new socket. */
     @FunctionalInterface
     interface Creation {
         int run() throws IOException;

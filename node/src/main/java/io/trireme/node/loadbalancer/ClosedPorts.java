@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * the kernel has the address. The table runs after conntrack and before the service proxy.
  */
 final class ClosedPorts {
-    private static final String TABLE = "inet trireme-load-balancer";
+    static final String TABLE = "inet trireme-load-balancer";
     private static final Set<String> PROTOCOLS = Set.of("TCP", "UDP", "SCTP");
 
     private ClosedPorts() {}

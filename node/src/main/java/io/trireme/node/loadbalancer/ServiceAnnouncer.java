@@ -9,6 +9,7 @@ import io.trireme.node.announce.Announcer;
 import io.trireme.node.announce.Candidacy;
 import io.trireme.node.announce.ExpiringAddresses;
 import io.trireme.node.linux.Commands;
+import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Nftables;
 import io.trireme.node.linux.SocketNamespace;
 import io.trireme.node.task.Deadline;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -48,6 +50,7 @@ public final class ServiceAnnouncer implements AutoCloseable {
     private final Host host;
     private final BooleanSupplier proxyWorks;
     private final Wakeup wakeup = new Wakeup();
+    private final AtomicBoolean tableMissing = new AtomicBoolean();
     private final ServiceView view;
     private final PoolPoller pool;
     private final List<RestartingThread> threads;
@@ -88,6 +91,19 @@ public final class ServiceAnnouncer implements AutoCloseable {
         context.metrics().register("trireme_load_balancer_announced_addresses", count);
         announcer.threads.forEach(RestartingThread::start);
         return announcer;
+    }
+
+    /** Restores the table as soon as the monitor reports a flush. */
+    public void watch(KernelMonitor kernel) {
+        kernel.onChainEmpty(
+                ClosedPorts.TABLE,
+                "prerouting",
+                () -> {
+                    if (!held.isEmpty()) {
+                        tableMissing.set(true);
+                        wakeup.signal();
+                    }
+                });
     }
 
     Set<InetAddress> held() {
@@ -164,7 +180,11 @@ public final class ServiceAnnouncer implements AutoCloseable {
             }
         }
         String script = ClosedPorts.script(current);
-        if (refreshing || !script.equals(appliedScript)) {
+        boolean flushed = tableMissing.getAndSet(false) && !held.isEmpty();
+        if (flushed) {
+            log.atWarn().log("load balancer rules were removed by another program");
+        }
+        if (flushed || refreshing || !script.equals(appliedScript)) {
             new Nftables(host.commands()).apply(script);
             appliedScript = script;
         }

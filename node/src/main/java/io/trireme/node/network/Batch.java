@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -29,12 +30,13 @@ final class Batch {
         items.stream().filter(item -> !skipped.contains(item)).map(command).forEach(lines::add);
     }
 
-    /** Starts no program if there are no commands. */
-    void run(Commands commands) throws InterruptedException {
+    /** Reports the commands once they have succeeded. Starts no program if there are none. */
+    void run(Commands commands, Consumer<String> changes) throws InterruptedException {
         if (!lines.isEmpty()) {
             var argv = new ArrayList<>(program);
             argv.addAll(List.of("-force", "-batch", "-"));
             commands.run(argv, String.join("\n", lines) + "\n");
+            lines.forEach(changes);
         }
     }
 }

@@ -23,6 +23,8 @@ import java.util.List;
 public final class CniConfig {
     public static final String FILE_NAME = "10-trireme.conflist";
 
+    static final String NETWORK = "trireme";
+
     private CniConfig() {}
 
     /** Writes the file if it differs. It is written in place: containerd misses a renamed file. */
@@ -36,7 +38,8 @@ public final class CniConfig {
         }
     }
 
-    private static JsonNode read(Path file) throws IOException {
+    /** A missing node if the file is missing or incomplete. */
+    static JsonNode read(Path file) throws IOException {
         try {
             return ObjectCodec.read(Files.readAllBytes(file), JsonNode.class);
         } catch (NoSuchFileException | MalformedObjectException _) {
@@ -62,7 +65,7 @@ public final class CniConfig {
     private static ObjectNode render(List<IpPrefix> podRanges, int mtu, Path ipamDirectory) {
         ObjectNode list = JsonNodeFactory.instance.objectNode();
         ArrayNode plugins =
-                list.put("cniVersion", "1.0.0").put("name", "trireme").putArray("plugins");
+                list.put("cniVersion", "1.0.0").put("name", NETWORK).putArray("plugins");
         ObjectNode ipam =
                 plugins.addObject()
                         .put("type", "bridge")

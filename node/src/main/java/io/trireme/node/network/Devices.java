@@ -11,10 +11,12 @@ import io.trireme.node.linux.Links.Link;
 
 import tools.jackson.databind.JsonNode;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The pods' bridge, and the VXLAN device with its next hops. */
 final class Devices {
@@ -25,13 +27,16 @@ final class Devices {
     private record Entry(InetAddress address, String mac) {}
 
     private final Commands commands;
+    private final Consumer<String> changes;
 
-    Devices(Commands commands) {
+    Devices(Commands commands, Consumer<String> changes) {
         this.commands = commands;
+        this.changes = changes;
     }
 
     /** The CNI plugin would create the bridge, but the Service routes need it before any pod. */
-    void syncBridge(NetworkPlan plan, Links links) throws InterruptedException {
+    void syncBridge(NetworkPlan plan, Links links, CniCache pods)
+            throws IOException, InterruptedException {
         var batch = new Batch("ip");
         Optional<Link> bridge = links.find(BRIDGE);
         if (bridge.isEmpty()) {
@@ -39,9 +44,30 @@ final class Devices {
             batch.add(
                     "link add %s address %s type bridge"
                             .formatted(BRIDGE, TunnelPeer.mac(BRIDGE + "/" + plan.self().name())));
+            for (CniCache.Attachment pod : pods.list()) {
+                if (links.find(pod.device()).isPresent()) {
+                    batch.add("link set %s master %s".formatted(pod.device(), BRIDGE));
+                    batch.add("link set %s type bridge_slave hairpin on".formatted(pod.device()));
+                }
+            }
         }
         bringUp(batch, BRIDGE, bridge, plan.mtu());
-        batch.run(commands);
+        batch.addEach(
+                plan.self().podRanges().stream()
+                        .map(range -> new Links.Address(range.firstHost(), range))
+                        .toList(),
+                bridge.map(Link::addresses).orElse(List.of()),
+                Devices::gatewayCommand);
+        batch.run(commands, changes);
+    }
+
+    private static String gatewayCommand(Links.Address gateway) {
+        return "address replace %s/%d dev %s %s"
+                .formatted(
+                        gateway.address().getHostAddress(),
+                        gateway.subnet().length(),
+                        BRIDGE,
+                        gateway.subnet().family() == IpFamily.IPV4 ? "broadcast +" : "nodad");
     }
 
     /** The device exists only while a peer needs it, because its UDP port accepts any sender. */
@@ -61,7 +87,7 @@ final class Devices {
             batch.add("link delete " + VXLAN);
         }
         if (!needed) {
-            batch.run(commands);
+            batch.run(commands, changes);
             return;
         }
         if (usable.isEmpty()) {
@@ -71,7 +97,7 @@ final class Devices {
         }
         bringUp(batch, VXLAN, usable, plan.mtu());
         syncTunnelAddresses(batch, plan, usable);
-        batch.run(commands);
+        batch.run(commands, changes);
         syncForwardingDatabase(plan);
         syncNeighbors(plan);
     }
@@ -130,7 +156,7 @@ final class Devices {
                 entry ->
                         command.formatted(
                                 "replace", entry.mac(), entry.address().getHostAddress()));
-        batch.run(commands);
+        batch.run(commands, changes);
     }
 
     private void syncNeighbors(NetworkPlan plan) throws InterruptedException {
@@ -155,7 +181,7 @@ final class Devices {
                 entry ->
                         "neighbor replace %s lladdr %s dev %s nud permanent"
                                 .formatted(entry.address().getHostAddress(), entry.mac(), VXLAN));
-        batch.run(commands);
+        batch.run(commands, changes);
     }
 
     private static List<Entry> entries(List<JsonNode> listed, String macField) {

@@ -4,9 +4,11 @@ import static java.util.stream.Collectors.joining;
 
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Nftables;
 
 import java.net.InetAddress;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The nftables table that masquerades traffic from this node's pods to outside the cluster. */
@@ -20,14 +22,19 @@ final class Masquerading {
         this.nftables = nftables;
     }
 
+    static void watch(KernelMonitor kernel, Runnable listener) {
+        kernel.onChainEmpty(TABLE, "postrouting", listener);
+    }
+
     /** Rewrites the table if the plan has changed or another program has flushed it. */
-    void sync(NetworkPlan plan) throws InterruptedException {
+    void sync(NetworkPlan plan, Consumer<String> changes) throws InterruptedException {
         String script = script(plan);
         String set = "nodes" + plan.self().podRanges().getFirst().family().version();
         if (!script.equals(applied) || !nftables.isSetInUse(TABLE, set)) {
             applied = "";
             nftables.apply(script);
             applied = script;
+            changes.accept("table " + TABLE);
         }
     }
 

@@ -8,12 +8,16 @@ import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDR;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
+import io.trireme.client.retry.Backoff;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.Commands;
+import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Links;
 import io.trireme.node.linux.Nftables;
+import io.trireme.node.task.Tasks;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,8 +34,8 @@ import java.util.stream.Stream;
 
 /**
  * The pod network of this node. It changes nothing until it knows all Nodes and has a pod range. It
- * syncs when the addresses or ranges of a Node change, and periodically to repair the kernel's
- * state.
+ * syncs when the addresses or ranges of a Node change, and to repair the kernel's state, on its
+ * events and periodically.
  */
 public final class PodNetwork implements AutoCloseable {
     /** The bridge to which all pods of a node are attached. */
@@ -40,6 +44,7 @@ public final class PodNetwork implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PodNetwork.class);
     private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(30);
     private static final Duration SYNC_POLL_INTERVAL = Duration.ofMillis(200);
+    private static final int LOGGED_CHANGES_MAX = 10;
 
     private final PodNetworkConfig config;
     private final NodeContext context;
@@ -48,11 +53,19 @@ public final class PodNetwork implements AutoCloseable {
     private final Informer<Node> nodes;
     private final Informer<ServiceCIDR> serviceCidrs;
     private final Masquerading masquerading;
+    private final HostPortRepair hostPorts;
+    private final Tasks tasks = new Tasks();
     private final Semaphore wakeUp = new Semaphore(0);
     private final RestartingThread thread = new RestartingThread("pod-network", this::run);
 
     /** The problems of the last sync, so that each is logged once. */
     private List<String> reported = List.of();
+
+    /** The plan of the last complete sync. A change under the same plan is a repair. */
+    private Optional<NetworkPlan> applied = Optional.empty();
+
+    /** The error of the last sync; empty if it succeeded. */
+    private volatile String lastError = "";
 
     @FunctionalInterface
     private interface Step {
@@ -71,6 +84,7 @@ public final class PodNetwork implements AutoCloseable {
         this.nodes = context.informers().informer(Node.class);
         this.serviceCidrs = context.informers().informer(ServiceCIDR.class);
         this.masquerading = new Masquerading(new Nftables(commands));
+        this.hostPorts = new HostPortRepair(config.cniCacheDirectory(), commands);
     }
 
     /** Starts to configure this process's network namespace, and returns at once. */
@@ -87,13 +101,30 @@ public final class PodNetwork implements AutoCloseable {
         network.nodes.addHandler(network.wakeUpOnChangeOf(NodeNetwork::of));
         network.serviceCidrs.addHandler(network.wakeUpOnChangeOf(PodNetwork::ranges));
         network.thread.start();
+        network.tasks.start("host-ports", () -> network.hostPorts.run(repairInterval));
         return network;
+    }
+
+    /** Repairs damage as soon as the monitor reports it. */
+    public void watch(KernelMonitor kernel) {
+        kernel.onRoutingChange(wakeUp::release);
+        Masquerading.watch(kernel, wakeUp::release);
+        Sysctls.watch(
+                kernel,
+                () -> {
+                    // A sysctl that cannot be written must not defeat the backoff.
+                    if (lastError.isEmpty()) {
+                        wakeUp.release();
+                    }
+                });
+        hostPorts.watch(kernel, IpFamily.of(context.nodeAddress()));
     }
 
     /** Stops syncing, and leaves devices, routes and rules in place. */
     @Override
     public void close() {
         thread.interrupt();
+        tasks.close();
         try {
             thread.join();
         } catch (InterruptedException _) {
@@ -102,15 +133,28 @@ public final class PodNetwork implements AutoCloseable {
     }
 
     private void run() throws InterruptedException {
+        var backoff = new Backoff(SYNC_POLL_INTERVAL, REPAIR_INTERVAL);
         while (true) {
-            boolean synced = nodes.hasSynced();
-            if (synced) {
-                sync();
-            }
-            Duration limit = synced ? repairInterval : SYNC_POLL_INTERVAL;
+            Duration limit = nodes.hasSynced() ? trySync(backoff) : SYNC_POLL_INTERVAL;
             if (wakeUp.tryAcquire(limit.toNanos(), TimeUnit.NANOSECONDS)) {
                 wakeUp.drainPermits();
             }
+        }
+    }
+
+    /** Returns the time until the next sync. An event ends a backoff too. */
+    private Duration trySync(Backoff backoff) throws InterruptedException {
+        try {
+            sync();
+            lastError = "";
+            backoff.reset();
+            return repairInterval;
+        } catch (RuntimeException e) {
+            if (!e.toString().equals(lastError)) {
+                log.atError().setCause(e).log("cannot configure the pod network");
+            }
+            lastError = e.toString();
+            return backoff.next();
         }
     }
 
@@ -132,24 +176,35 @@ public final class PodNetwork implements AutoCloseable {
                         serviceRanges(),
                         links);
         report(plan.problems());
-        var devices = new Devices(commands);
+        var changes = new ArrayList<String>();
+        var devices = new Devices(commands, changes::add);
         var failures = new ArrayList<Exception>();
-        attempt(() -> masquerading.sync(plan), failures);
-        attempt(() -> new Sysctls(commands).sync(plan), failures);
-        attempt(() -> devices.syncBridge(plan, links), failures);
+        attempt(() -> masquerading.sync(plan, changes::add), failures);
+        attempt(() -> new Sysctls(commands, changes::add).sync(plan), failures);
+        attempt(
+                () -> devices.syncBridge(plan, links, new CniCache(config.cniCacheDirectory())),
+                failures);
         // A failure below may concern a single peer, which must not keep this node NotReady.
         boolean usable = failures.isEmpty();
         attempt(() -> devices.syncTunnel(plan, links), failures);
         for (IpPrefix range : self.get().podRanges()) {
             attempt(
-                    () -> new Routes(commands).sync(plan, range.family(), serviceRangesKnown),
+                    () ->
+                            new Routes(commands, changes::add)
+                                    .sync(plan, range.family(), serviceRangesKnown),
                     failures);
         }
         // The node turns Ready once this file exists, so it comes last.
         if (usable) {
             attempt(() -> CniConfig.write(config, plan), failures);
         }
+        if (!changes.isEmpty() && applied.equals(Optional.of(plan))) {
+            log.atWarn()
+                    .addKeyValue("changes", changes.stream().limit(LOGGED_CHANGES_MAX).toList())
+                    .log("pod network repaired");
+        }
         requireNone(failures);
+        applied = Optional.of(plan).filter(_ -> serviceRangesKnown);
     }
 
     /** The configured addresses come first, whatever the Node's status says. */
@@ -194,7 +249,7 @@ public final class PodNetwork implements AutoCloseable {
         if (!failures.isEmpty()) {
             var failure =
                     new IllegalStateException(
-                            "cannot configure the pod network", failures.getFirst());
+                            failures.getFirst().getMessage(), failures.getFirst());
             failures.stream().skip(1).forEach(failure::addSuppressed);
             throw failure;
         }

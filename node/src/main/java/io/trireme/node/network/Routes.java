@@ -3,6 +3,7 @@ package io.trireme.node.network;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Links;
 
 import tools.jackson.databind.JsonNode;
@@ -11,11 +12,12 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The kernel's routes and routing rules that belong to the pod network. Others are not touched. */
 final class Routes {
-    /** Marks a route or rule as ours. */
-    private static final int PROTOCOL = 116;
+    private static final int PROTOCOL = KernelMonitor.ROUTE_PROTOCOL;
 
     /** Differs from the default, so that replacing one of our routes never replaces another's. */
     private static final int METRIC = 116;
@@ -23,9 +25,11 @@ final class Routes {
     private static final int RULE_PRIORITY = 116;
 
     private final Commands commands;
+    private final Consumer<String> changes;
 
-    Routes(Commands commands) {
+    Routes(Commands commands, Consumer<String> changes) {
         this.commands = commands;
+        this.changes = changes;
     }
 
     /**
@@ -35,7 +39,9 @@ final class Routes {
             throws InterruptedException {
         var batch = new Batch("ip", "-" + family.version());
         List<Route> desired =
-                plan.routes().stream()
+                Stream.concat(
+                                plan.routes().stream(),
+                                plan.self().podRanges().stream().map(Routes::toOwnPods))
                         .filter(route -> route.destination().family() == family)
                         .toList();
         List<Route> actual =
@@ -55,7 +61,13 @@ final class Routes {
         List<IpPrefix> actualRules = readRuleSources(family);
         batch.addEach(desiredRules, actualRules, source -> "rule add " + rule(source));
         batch.addEach(actualRules, desiredRules, source -> "rule delete " + rule(source));
-        batch.run(commands);
+        batch.run(commands, changes);
+    }
+
+    /** Stands in for the route of the bridge's address, which the kernel does not restore. */
+    private static Route toOwnPods(IpPrefix range) {
+        return new Route(
+                Route.MAIN_TABLE, range, Optional.empty(), NetworkPlan.BRIDGE, Optional.empty());
     }
 
     private static List<String> identities(List<Route> routes) {

@@ -4,9 +4,12 @@ import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.linux.KernelMonitor;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The kernel settings that the pod network and the service proxy need. All belong to the network
@@ -16,23 +19,35 @@ public final class Sysctls {
     private static final String NET = "/proc/sys/net/";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final Commands commands;
+    /** Both on every node: pods have link-local addresses, which policies must cover. */
+    private static final List<String> BRIDGE_FILTERS =
+            List.of("bridge/bridge-nf-call-iptables", "bridge/bridge-nf-call-ip6tables");
 
-    public Sysctls(Commands commands) {
+    private final Commands commands;
+    private final Consumer<String> changes;
+
+    public Sysctls(Commands commands, Consumer<String> changes) {
         this.commands = commands;
+        this.changes = changes;
     }
 
     void sync(NetworkPlan plan) throws InterruptedException {
         for (IpPrefix range : plan.self().podRanges()) {
             if (range.family() == IpFamily.IPV4) {
                 enable("ipv4/ip_forward");
-                filterBridgedPackets("bridge/bridge-nf-call-iptables");
+
             } else {
                 forwardIpv6(plan.uplink());
             }
         }
-        // Also without an IPv6 range: pods have link-local addresses, which policies must cover.
-        filterBridgedPackets("bridge/bridge-nf-call-ip6tables");
+        for (String name : BRIDGE_FILTERS) {
+            filterBridgedPackets(name);
+        }
+    }
+
+    /** Forwarding is not watched here, because its changes are routing events. */
+    static void watch(KernelMonitor kernel, Runnable listener) {
+        BRIDGE_FILTERS.forEach(name -> kernel.onSysctlOff(Path.of(NET, name), listener));
     }
 
     /**
@@ -90,5 +105,6 @@ public final class Sysctls {
 
     private void write(String name, String value) throws InterruptedException {
         commands.run(List.of("tee", NET + name), value + "\n");
+        changes.accept("sysctl net/" + name + "=" + value);
     }
 }

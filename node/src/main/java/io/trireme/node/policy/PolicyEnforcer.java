@@ -1,10 +1,12 @@
 package io.trireme.node.policy;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.TrafficPolicy.Direction;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.Commands;
+import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.NftObject;
 import io.trireme.node.linux.Nftables;
 import io.trireme.node.network.NetworkGate;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The enforcement of NetworkPolicies on this node. It leaves the kernel's rules alone until its
@@ -46,6 +49,7 @@ public final class PolicyEnforcer implements NetworkGate, AutoCloseable {
     private final Duration checkInterval;
     private final PolicyCaches caches;
     private final Wakeup wakeup = new Wakeup();
+    private final AtomicBoolean checkRequested = new AtomicBoolean();
     private final RestartingThread thread = new RestartingThread("network-policy", this::run);
 
     /** By pod uid, the latest last. */
@@ -111,6 +115,19 @@ public final class PolicyEnforcer implements NetworkGate, AutoCloseable {
         enforcer.caches.subscribe(enforcer.wakeup::signal);
         enforcer.thread.start();
         return enforcer;
+    }
+
+    /** Restores the table as soon as the monitor reports a flush. */
+    public void watch(KernelMonitor kernel) {
+        kernel.onChainEmpty(
+                PolicyPlan.TABLE,
+                PolicyPlan.name(Direction.INGRESS),
+                () -> {
+                    if (state != State.NO_TABLE) {
+                        checkRequested.set(true);
+                        wakeup.signal();
+                    }
+                });
     }
 
     /** Deletes the rules of an earlier run, which would cut off all new pods. */
@@ -214,7 +231,7 @@ public final class PolicyEnforcer implements NetworkGate, AutoCloseable {
             var fullSync = Deadline.in(FULL_SYNC_INTERVAL);
             var check = Deadline.in(checkInterval);
             while (!fullSync.passed()) {
-                if (check.passed()) {
+                if (checkRequested.getAndSet(false) || check.passed()) {
                     table.check();
                     check = Deadline.in(checkInterval);
                 }

@@ -178,7 +178,8 @@ final class PolicyPlan {
                 .formatted(IpFamily.of(dns).nftHeader(), dns.getHostAddress(), protocol);
     }
 
-    private static String name(Direction direction) {
+    /** The name of the base chain. */
+    static String name(Direction direction) {
         return "pod-" + direction.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -90,6 +90,11 @@ final class ServiceChanges {
         }
     }
 
+    /** Ends the current or the next wait. Any thread may call it. */
+    void wake() {
+        wakeUp.release();
+    }
+
     /** Empty while the Node does not exist. */
     Optional<LocalNode> findLocalNode() {
         return nodes.find(ObjectKey.clusterScoped(nodeName)).map(LocalNode::of);

@@ -5,6 +5,7 @@ import io.trireme.node.NodeContext;
 import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
+import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Nftables;
 import io.trireme.node.linux.Transaction;
 import io.trireme.node.network.Sysctls;
@@ -17,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The service proxy. It leaves the kernel's rules alone until its informers have synced, rewrites
@@ -42,6 +44,7 @@ public final class ServiceProxy implements AutoCloseable {
     private final HealthCheckServers healthChecks;
     private final ProxyHealthServer healthServer;
     private final Sysctls sysctls;
+    private final AtomicBoolean checkRequested = new AtomicBoolean();
     private final List<RestartingThread> threads;
 
     /** The last known state of the Node; the rules keep using it if the Node is deleted. */
@@ -67,7 +70,13 @@ public final class ServiceProxy implements AutoCloseable {
                 new HealthCheckServers(context.eventLoops(), healthCheckAddress, this::isHealthy);
         this.healthServer =
                 new ProxyHealthServer(context, healthCheckAddress, ports, this::healthState);
-        this.sysctls = new Sysctls(commands);
+        this.sysctls =
+                new Sysctls(
+                        commands,
+                        change ->
+                                log.atInfo()
+                                        .addKeyValue("change", change)
+                                        .log("conntrack timeout set"));
         this.node = new LocalNode(context.nodeName(), "", List.of());
         this.threads =
                 List.of(
@@ -95,6 +104,17 @@ public final class ServiceProxy implements AutoCloseable {
         proxy.changes.subscribe(proxy.metrics);
         proxy.threads.forEach(RestartingThread::start);
         return proxy;
+    }
+
+    /** Restores the table as soon as the monitor reports a flush. */
+    public void watch(KernelMonitor kernel) {
+        kernel.onChainEmpty(
+                BaseRules.TABLE,
+                "prerouting",
+                () -> {
+                    checkRequested.set(true);
+                    changes.wake();
+                });
     }
 
     /** Whether the rules have been written, and updates have not been failing for long. */
@@ -170,7 +190,7 @@ public final class ServiceProxy implements AutoCloseable {
                 return;
             }
             syncChanged(ruleset);
-            if (hasElapsed(checkInterval, lastCheck)) {
+            if (checkRequested.getAndSet(false) || hasElapsed(checkInterval, lastCheck)) {
                 if (!nftables.isSetInUse(BaseRules.TABLE, BaseRules.hairpinSet(IpFamily.IPV4))) {
                     log.atWarn().log("Service rules were removed by another program");
                     return;

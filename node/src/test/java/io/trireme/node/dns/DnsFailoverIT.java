@@ -80,6 +80,8 @@ final class DnsFailoverIT {
             awaitFailoverRules(node);
             node.run("nft", "flush", "ruleset"); // as a firewall does when it reloads
             awaitFailoverRules(node);
+            node.ip("address delete 10.96.0.10/32 dev lo");
+            await().atMost(LIMIT).until(() -> node.run("ip", "address").contains("10.96.0.10/32"));
             assertAnswers("10.96.1.1", pod);
             assertAnswers("10.96.1.1", node);
             assertEquals("10.96.1.2", dig(node, "@192.0.2.2 -p 10053"));

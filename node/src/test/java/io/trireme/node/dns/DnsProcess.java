@@ -7,6 +7,8 @@ import io.netty.channel.nio.NioIoHandler;
 import io.trireme.client.events.EventRecorder;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.reference.FakeNode;
+import io.trireme.node.linux.KernelMonitor;
+import io.trireme.node.linux.SocketNamespace;
 
 import java.net.InetAddress;
 import java.time.InstantSource;
@@ -48,13 +50,15 @@ final class DnsProcess {
                         InstantSource.system(),
                         new Random(),
                         node.context.metrics());
-        try (var _ =
-                ClusterDns.open(
-                        new ClusterDnsConfig(
-                                InetAddress.ofLiteral("10.96.0.10"),
-                                "cluster.local",
-                                Optional.empty()),
-                        context)) {
+        try (var kernel = new KernelMonitor(SocketNamespace.OF_THIS_PROCESS);
+                var dns =
+                        ClusterDns.open(
+                                new ClusterDnsConfig(
+                                        InetAddress.ofLiteral("10.96.0.10"),
+                                        "cluster.local",
+                                        Optional.empty()),
+                                context)) {
+            dns.watch(kernel);
             System.out.println("opened");
             if (System.in.read() >= 0) {
                 reachable.complete(null);

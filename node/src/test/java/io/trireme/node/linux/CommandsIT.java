@@ -29,6 +29,18 @@ final class CommandsIT {
     }
 
     @Test
+    void largeInputNeedsNoTemporaryDirectory() throws Exception {
+        String text = "line\n".repeat(2000);
+        // The JDK reads the property once, at its start, so only Commands sees the change.
+        String directory = System.setProperty("java.io.tmpdir", "/proc");
+        try {
+            assertEquals(text, commands.run(List.of("cat"), text));
+        } finally {
+            System.setProperty("java.io.tmpdir", directory);
+        }
+    }
+
+    @Test
     void failureHasTheExitCodeAndTheMessage() {
         assertEquals(
                 "cat /no/file exited with code 1: cat: /no/file: No such file or directory",

@@ -97,6 +97,7 @@ final class ServiceAnnouncerIT {
         awaitHeldBy(first);
         assertEquals(new TestHost.Reply(first.host(), client.ipv4()), client.tcp(IPV4, 80));
         assertOtherPortsAreClosed();
+        restoreDeletedTable(first);
 
         Agent second = start(addNode("second"));
         lan.isolate(first.host());
@@ -117,6 +118,16 @@ final class ServiceAnnouncerIT {
         awaitServedBy(second);
         assertEquals(List.of(), holders(STRANGERS));
         assertEquals(List.of(), holders(OUTSIDE_THE_POOL));
+    }
+
+    private void restoreDeletedTable(Agent agent) throws InterruptedException {
+        var node = agent.host().namespace();
+        try (var kernel = agent.host().monitor()) {
+            agent.announcer().watch(kernel);
+            node.run("nft", "delete table " + ClosedPorts.TABLE);
+            eventually().until(() -> node.run("nft", "list tables").contains(ClosedPorts.TABLE));
+        }
+        assertOtherPortsAreClosed();
     }
 
     private void moveByExclusion(Agent from, Agent to) throws InterruptedException {

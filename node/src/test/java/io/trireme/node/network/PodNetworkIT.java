@@ -164,6 +164,54 @@ final class PodNetworkIT {
         cluster.restartNetwork(3, Duration.ofHours(1));
     }
 
+    /** The periodic sync is an hour away. */
+    @Test
+    void damageIsRepairedOnTheKernelsEvents() throws Exception {
+        NetworkNamespace node = cluster.node(3).namespace();
+        String before = state(node);
+        try (var kernel = cluster.node(3).monitor()) {
+            cluster.network(3).watch(kernel);
+            for (String damage :
+                    List.of(
+                            "ip route flush proto 116; ip -4 address flush dev trireme0; nft flush ruleset",
+                            "ip link delete trireme0",
+                            "ip route flush dev trireme0",
+                            "cd /proc/sys/net; echo 0 | tee ipv4/ip_forward bridge/bridge-nf-call-iptables")) {
+                node.run("sh", "-ec", damage);
+
+                eventually().alias(damage).untilAsserted(() -> assertEquals(before, state(node)));
+                assertEquals("pod0", pods.getLast().tcp(pods.getFirst().ipv4(), PORT).server());
+                assertEquals("pod0", pods.getLast().tcp(pods.getFirst().ipv6(), PORT).server());
+            }
+        }
+    }
+
+    @Test
+    void hostPortIsRestoredAfterAFlushUntilItsSandboxIsGone() throws Exception {
+        TestHost node = cluster.node(1);
+        cluster.pod("stale", node, 18081);
+        node.namespace()
+                .ip(
+                        "link delete "
+                                + new CniCache(cluster.cniCache(node)).list().getLast().device());
+        cluster.pod("mapped", node, 18080);
+        try (var kernel = node.monitor()) {
+            cluster.network(1).watch(kernel);
+
+            node.namespace().run("nft", "flush", "ruleset");
+
+            for (String address : List.of(node.ipv4(), node.ipv6())) {
+                eventually()
+                        .until(
+                                () -> cluster.outside().tcp(address, 18080).server(),
+                                "mapped"::equals);
+            }
+            Files.delete(cluster.cniCache(node).resolve("trireme-mapped-eth0"));
+            eventually().until(() -> !node.namespace().run("iptables-save").contains("--dport"));
+            eventually().until(() -> state(node.namespace()).contains("trireme-network"));
+        }
+    }
+
     private static String state(NetworkNamespace node) throws InterruptedException {
         return node.run(
                 "sh",
@@ -175,6 +223,8 @@ final class PodNetworkIT {
                           ip $family rule show
                         done
                         ip neighbor show nud permanent | sort
+                        ip -oneline address show dev trireme0 scope global | awk '{ print $4 }'
+                        cat /proc/sys/net/ipv4/ip_forward /proc/sys/net/bridge/bridge-nf-call-iptables
                         bridge fdb show dev trireme-vxlan | sort
                         nft list ruleset""");
     }

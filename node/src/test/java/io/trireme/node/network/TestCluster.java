@@ -153,7 +153,18 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Connects a new pod as the container runtime would, by the node's CNI configuration. */
-    public TestHost pod(String name, TestHost node) throws Exception {
+    public TestHost pod(String name, TestHost node, int... hostPorts) throws Exception {
+        ObjectNode record =
+                JSON.createObjectNode()
+                        .put("containerId", name)
+                        .put("networkName", CniConfig.NETWORK);
+        var mappings = record.putObject("capabilityArgs").putArray("portMappings");
+        for (int port : hostPorts) {
+            mappings.addObject()
+                    .put("HostPort", port)
+                    .put("ContainerPort", TestHost.PORT)
+                    .put("Protocol", "tcp");
+        }
         TestHost pod = host(name);
         JsonNode list = JSON.readTree(cniConfig(node).toFile());
         JsonNode result = null;
@@ -162,6 +173,7 @@ public final class TestCluster implements AutoCloseable {
             input.put("cniVersion", list.get("cniVersion").asString(""))
                     .put("name", list.get("name").asString(""));
             input.set("prevResult", result);
+            input.set("runtimeConfig", record.get("capabilityArgs"));
             var argv =
                     List.of(
                             "env",
@@ -173,6 +185,10 @@ public final class TestCluster implements AutoCloseable {
                             cniPlugins().resolve(plugin.get("type").asString("")).toString());
             result = JSON.readTree(node.namespace().commands().run(argv, input.toString()));
         }
+        Files.createDirectories(cniCache(node));
+        Files.writeString(
+                cniCache(node).resolve("trireme-" + name + "-eth0"),
+                record.set("result", result).toString());
         pod.setAddresses(
                 result.get("ips").findValuesAsString("address").stream()
                         .map(cidr -> cidr.substring(0, cidr.indexOf('/')))
@@ -189,6 +205,14 @@ public final class TestCluster implements AutoCloseable {
     void restartNetwork(int number, Duration repairInterval) {
         networks.get(number - 1).close();
         networks.set(number - 1, openNetwork(node(number), repairInterval));
+    }
+
+    PodNetwork network(int number) {
+        return networks.get(number - 1);
+    }
+
+    Path cniCache(TestHost node) {
+        return directory.resolve(node.name()).resolve("results");
     }
 
     Path cniConfig(TestHost node) {
@@ -209,7 +233,8 @@ public final class TestCluster implements AutoCloseable {
         var config =
                 new PodNetworkConfig(
                         cniConfig(node).getParent(),
-                        directory.resolve(node.name()).resolve("ipam"));
+                        directory.resolve(node.name()).resolve("ipam"),
+                        cniCache(node));
         return PodNetwork.open(config, context(node), node.namespace().commands(), repairInterval);
     }
 

@@ -2,6 +2,8 @@ package io.trireme.node.network;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.node.announce.TestLan;
+import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.NetworkNamespace;
 
 import java.io.BufferedReader;
@@ -72,6 +74,10 @@ public final class TestHost implements AutoCloseable {
 
     public NetworkNamespace namespace() {
         return namespace;
+    }
+
+    public KernelMonitor monitor() {
+        return new KernelMonitor(TestLan.sockets(this));
     }
 
     public String ipv4() {

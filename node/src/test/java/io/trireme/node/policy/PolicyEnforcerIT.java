@@ -238,6 +238,20 @@ final class PolicyEnforcerIT {
     }
 
     @Test
+    void flushIsRepairedWithoutThePeriodicCheck() throws Exception {
+        var denied = new Probe(b, a, a.ipv4(), false, 8080);
+        create(policy("deny", app("a")));
+        eventually().until(() -> !denied.succeeds() && Files.exists(marker(1)));
+        try (var kernel = cluster.node(1).monitor()) {
+            first.watch(kernel);
+
+            cluster.node(1).namespace().run("nft", "flush", "table", PolicyPlan.TABLE);
+
+            eventually().until(() -> !denied.succeeds());
+        }
+    }
+
+    @Test
     void rulesOutliveTheAgentAndAFlush() throws Exception {
         var denied = new Probe(b, a, a.ipv4(), false, 8080);
         create(policy("deny", app("a")));

@@ -186,7 +186,7 @@ final class ServiceProxyIT {
         eventually().until(timeouts, "3600\n86400\n"::equals);
 
         node3.namespace().commands().run(List.of("tee", prefix + "established"), "7200");
-        new Sysctls(node3.namespace().commands()).syncConntrackTimeouts();
+        new Sysctls(node3.namespace().commands(), _ -> {}).syncConntrackTimeouts();
         assertEquals("3600\n7200\n", timeouts.call());
     }
 
@@ -450,6 +450,18 @@ final class ServiceProxyIT {
         noTransactionFailed();
         proxies.getFirst().proxy().close();
         proxies.set(0, open(node1, NEVER));
+    }
+
+    @Test
+    void flushIsRepairedWithoutThePeriodicCheck() throws Exception {
+        create(service("watched", "10.96.2.1"), ready(near.ipv4(), "node1"));
+        try (var kernel = node1.monitor()) {
+            proxies.getFirst().proxy().watch(kernel);
+
+            node1.namespace().run("nft", "flush table " + BaseRules.TABLE);
+
+            eventually().until(() -> client.tcp("10.96.2.1", 80, SHORT).server(), "near"::equals);
+        }
     }
 
     @Test
