@@ -8,7 +8,10 @@ import io.fabric8.kubernetes.api.model.PodDNSConfigOption;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.pod.Problem;
+import io.trireme.node.linux.IpPrefix;
 
+import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -21,15 +24,24 @@ import java.util.stream.Stream;
  * @param warnings for Events
  */
 public record PodDns(Cri.DNSConfig config, List<Problem> warnings) {
+    /** The file in which systemd-resolved lists the servers behind its stub. */
+    public static final Path RESOLVED_CONF = Path.of("/run/systemd/resolve/resolv.conf");
+
+    private static final String RESOLVED_STUB = "127.0.0.53";
     private static final int SERVERS_MAX = 3;
     private static final int SEARCHES_MAX = 32;
 
     /**
      * @param nodeResolvConf the text of the node's resolv.conf
+     * @param resolvedConf the text of {@link #RESOLVED_CONF}; empty without systemd-resolved
      */
-    public static PodDns of(Pod pod, KubeletConfig kubelet, String nodeResolvConf) {
+    public static PodDns of(
+            Pod pod, KubeletConfig kubelet, String nodeResolvConf, String resolvedConf) {
         var warnings = new ArrayList<Problem>();
         var base = parse(nodeResolvConf);
+        if (!Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
+            base = reachableFromPods(base, resolvedConf, kubelet);
+        }
         String policy = requireNonNullElse(pod.getSpec().getDnsPolicy(), "ClusterFirst");
         boolean cluster =
                 policy.equals("ClusterFirstWithHostNet")
@@ -78,6 +90,37 @@ public record PodDns(Cri.DNSConfig config, List<Problem> warnings) {
                         .addAllOptions(options(base.getOptionsList(), extra.getOptions()))
                         .build();
         return new PodDns(config, List.copyOf(warnings));
+    }
+
+    /**
+     * Replaces servers that are all on the node's loopback device. The cluster DNS is the last
+     * choice, because a pod that serves it would forward to itself.
+     */
+    private static Cri.DNSConfig reachableFromPods(
+            Cri.DNSConfig node, String resolvedConf, KubeletConfig kubelet) {
+        if (node.getServersList().isEmpty() || !remoteServers(node).isEmpty()) {
+            return node;
+        }
+        List<String> servers =
+                node.getServersList().contains(RESOLVED_STUB)
+                        ? remoteServers(parse(resolvedConf))
+                        : List.of();
+        if (servers.isEmpty()) {
+            servers = kubelet.clusterDns().map(InetAddress::getHostAddress).stream().toList();
+        }
+        return servers.isEmpty()
+                ? node
+                : node.toBuilder().clearServers().addAllServers(servers).build();
+    }
+
+    private static List<String> remoteServers(Cri.DNSConfig config) {
+        return config.getServersList().stream()
+                .filter(
+                        server ->
+                                IpPrefix.parseAddress(server)
+                                        .filter(InetAddress::isLoopbackAddress)
+                                        .isEmpty())
+                .toList();
     }
 
     private static Cri.DNSConfig parse(String resolvConf) {

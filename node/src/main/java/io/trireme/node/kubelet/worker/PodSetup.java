@@ -149,7 +149,10 @@ final class PodSetup {
     private PodDns dns(Pod pod) throws IOException {
         Optional<Path> file = parts.config().resolvConf();
         return PodDns.of(
-                pod, parts.config(), file.isPresent() ? PodFiles.readIfExists(file.get()) : "");
+                pod,
+                parts.config(),
+                file.isPresent() ? PodFiles.readIfExists(file.get()) : "",
+                PodFiles.readIfExists(PodDns.RESOLVED_CONF));
     }
 
     private Optional<Problem> findObstacle(PodSituation situation) {

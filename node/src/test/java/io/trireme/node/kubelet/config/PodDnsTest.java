@@ -32,7 +32,7 @@ class PodDnsTest {
             "\uFEFFnameserver 192.0.2.53 # office\r\nsearch example.org.\r\noptions ndots:1 edns0\r\n";
 
     private static String resolvConf(String spec) {
-        var config = PodDns.of(Scene.pod(spec), KUBELET, NODE).config();
+        var config = PodDns.of(Scene.pod(spec), KUBELET, NODE, "").config();
         return config.getServersList()
                 + " "
                 + config.getSearchesList()
@@ -73,6 +73,7 @@ class PodDnsTest {
                         Scene.pod(
                                 "{'dnsConfig':{'nameservers':['192.0.2.1','192.0.2.2','192.0.2.3']}}"),
                         KUBELET,
+                        "",
                         "");
         assertEquals(
                 List.of("10.96.0.10", "192.0.2.1", "192.0.2.2"), dns.config().getServersList());
@@ -88,5 +89,22 @@ class PodDnsTest {
         assertEquals(
                 "10.244.0.5\tdb-0.db.shop.svc.cluster.local\tdb-0\n\n# Entries added by HostAliases.\n192.0.2.9\tx\ty\n",
                 text.substring(text.indexOf("10.244")));
+    }
+
+    @Test
+    void onlyPodsOnTheHostNetworkKeepALoopbackServer() {
+        String stub = "nameserver 127.0.0.53";
+        String resolved = "nameserver ::1\nnameserver 192.0.2.1";
+        String pod = "{'dnsPolicy':'Default'}";
+
+        assertEquals(List.of("192.0.2.1"), servers(pod, stub, resolved));
+        assertEquals(List.of("10.96.0.10"), servers(pod, stub, ""));
+        assertEquals(List.of("10.96.0.10"), servers(pod, "nameserver 127.0.0.1", resolved));
+        assertEquals(List.of("192.0.2.53"), servers(pod, NODE, resolved));
+        assertEquals(List.of("127.0.0.53"), servers("{'hostNetwork':true}", stub, resolved));
+    }
+
+    private static List<String> servers(String spec, String node, String resolved) {
+        return PodDns.of(Scene.pod(spec), KUBELET, node, resolved).config().getServersList();
     }
 }
