@@ -10,18 +10,25 @@ import java.net.StandardProtocolFamily;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Where a Linux machine's packets leave it for networks that it does not know. */
 public final class DefaultRoute {
     private static final Path ROUTES = Path.of("/proc/net/route");
     private static final Path ROUTES_V6 = Path.of("/proc/net/ipv6_route");
+    private static final Path ADDRESSES_V6 = Path.of("/proc/net/if_inet6");
     private static final String ANY = "00000000";
     private static final String ANY_V6 = "0".repeat(32);
     private static final int UP = 1;
     private static final int REJECT = 0x200;
+
+    /** IFA_F_TEMPORARY, IFA_F_DADFAILED and IFA_F_DEPRECATED. */
+    private static final int UNSTABLE = 0x01 | 0x08 | 0x20;
 
     private DefaultRoute() {}
 
@@ -33,7 +40,8 @@ public final class DefaultRoute {
     }
 
     /**
-     * The address, of a family, of the default route's interface; empty on a machine without one.
+     * The primary address, of a family, of the default route's interface; empty on a machine
+     * without one.
      */
     public static Optional<InetAddress> address(StandardProtocolFamily family) {
         boolean v4 = family == StandardProtocolFamily.INET;
@@ -41,9 +49,15 @@ public final class DefaultRoute {
             var table = Files.readAllLines(v4 ? ROUTES : ROUTES_V6);
             var device = v4 ? device(table) : deviceV6(table);
             var card = device.isEmpty() ? null : NetworkInterface.getByName(device.get());
-            return card == null
-                    ? Optional.empty()
-                    : card.getInterfaceAddresses().stream()
+            if (card == null) {
+                return Optional.empty();
+            }
+            Set<String> unstable = v4 ? Set.of() : unstableAddressesV6();
+            // The oldest comes first. The JDK reverses the kernel's list, which begins with the
+            // oldest IPv4 address and the newest IPv6 address.
+            var addresses = card.getInterfaceAddresses();
+            return (v4 ? addresses.reversed() : addresses)
+                    .stream()
                             // A virtual IP has no subnet, and is not this machine's for good.
                             .sorted(Comparator.comparing(DefaultRoute::hasNoSubnet))
                             .map(InterfaceAddress::getAddress)
@@ -52,7 +66,14 @@ public final class DefaultRoute {
                                             ? Inet4Address.class::isInstance
                                             : Inet6Address.class::isInstance)
                             .filter(address -> !address.isLinkLocalAddress())
-                            .findFirst();
+                            .min(
+                                    Comparator.comparing(
+                                            address ->
+                                                    unstable.contains(
+                                                            HexFormat.of()
+                                                                    .formatHex(
+                                                                            address
+                                                                                    .getAddress()))));
         } catch (IOException _) {
             // Not Linux, or not ours to read: then the machine's address is not known.
             return Optional.empty();
@@ -91,6 +112,15 @@ public final class DefaultRoute {
                                                 line[9],
                                                 Long.parseLong(line[8], 16),
                                                 Long.parseLong(line[5], 16))));
+    }
+
+    /** In hexadecimal. */
+    private static Set<String> unstableAddressesV6() throws IOException {
+        return Files.readAllLines(ADDRESSES_V6).stream()
+                .map(line -> line.split("\\s+", -1))
+                .filter(line -> (Integer.parseInt(line[4], 16) & UNSTABLE) != 0)
+                .map(line -> line[0])
+                .collect(Collectors.toSet());
     }
 
     private static boolean hasNoSubnet(InterfaceAddress own) {
