@@ -147,7 +147,8 @@ record NetworkPlan(
                     attachments.stream()
                             .filter(own -> address.filter(own.subnet()::contains).isPresent())
                             .findFirst();
-            if (shared.isPresent()) {
+            // Both ends must decide alike, or reverse path filtering drops their packets.
+            if (shared.isPresent() && !self.alwaysTunnel() && !peer.alwaysTunnel()) {
                 add(
                         new Route(
                                 Route.MAIN_TABLE,

@@ -19,9 +19,15 @@ import java.util.Optional;
  *
  * @param created the creation time in RFC 3339, which sorts as text
  * @param addresses the InternalIPs that other machines can reach; none for a hollow node
+ * @param alwaysTunnel whether its pods are reached through VXLAN within a subnet too
  */
 public record NodeNetwork(
-        String name, String created, List<IpPrefix> podRanges, List<InetAddress> addresses) {
+        String name,
+        String created,
+        List<IpPrefix> podRanges,
+        List<InetAddress> addresses,
+        boolean alwaysTunnel) {
+    private static final String TUNNEL_LABEL = "networking.trireme.io/tunnel";
     private static final String HOLLOW_LABEL = "trireme.io/hollow";
 
     public static NodeNetwork of(Node node) {
@@ -30,7 +36,8 @@ public record NodeNetwork(
                 node.getMetadata().getName(),
                 requireNonNullElse(node.getMetadata().getCreationTimestamp(), ""),
                 podRanges(requireNonNullElse(node.getSpec(), new NodeSpec())),
-                labels.containsKey(HOLLOW_LABEL) ? List.of() : addresses(node.getStatus()));
+                labels.containsKey(HOLLOW_LABEL) ? List.of() : addresses(node.getStatus()),
+                "always".equals(labels.get(TUNNEL_LABEL)));
     }
 
     Optional<InetAddress> findAddress(IpFamily family) {

@@ -221,7 +221,8 @@ public final class PodNetwork implements AutoCloseable {
                                                         context.nodeAddresses().stream(),
                                                         node.addresses().stream())
                                                 .distinct()
-                                                .toList()));
+                                                .toList(),
+                                        node.alwaysTunnel()));
     }
 
     private List<IpPrefix> serviceRanges() {

@@ -30,7 +30,8 @@ final class CniConfigTest {
                         "n1",
                         "",
                         List.of(IpPrefix.parse("10.244.1.0/24").orElseThrow()),
-                        List.of());
+                        List.of(),
+                        false);
         CniConfig.write(
                 new PodNetworkConfig(directory, directory),
                 new NetworkPlan(

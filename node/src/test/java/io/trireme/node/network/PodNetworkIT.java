@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Real packets between real namespaces. The tests share one {@link TestCluster}. */
@@ -48,6 +49,10 @@ final class PodNetworkIT {
 
     @Test
     void podsAndNodesReachEachOtherWithoutNat() throws Exception {
+        assertAllReachEachOther();
+    }
+
+    private static void assertAllReachEachOther() throws Exception {
         List<TestHost> all =
                 Stream.concat(pods.stream(), Stream.of(1, 2, 3).map(cluster::node)).toList();
         for (TestHost client : all) {
@@ -60,6 +65,30 @@ final class PodNetworkIT {
                     }
                 }
             }
+        }
+    }
+
+    @Test
+    void labelOnOneNodeMovesBothEndsOfASubnetIntoTheTunnel() throws Exception {
+        labelTunnel(true);
+        try {
+            assertAllReachEachOther();
+        } finally {
+            labelTunnel(false);
+        }
+    }
+
+    private static void labelTunnel(boolean always) throws Exception {
+        var nodes = new ApiClient(cluster.api()).resource(Node.class);
+        Node node = nodes.require("", "node1");
+        node.getMetadata()
+                .setLabels(Map.of("networking.trireme.io/tunnel", always ? "always" : ""));
+        nodes.update(node);
+        for (int from : List.of(1, 2)) {
+            // The IPv6 route to the other node is the last change of the sync.
+            NetworkNamespace namespace = cluster.node(from).namespace();
+            String route = cluster.node(3 - from).ipv6() + " via fe80:";
+            eventually().until(() -> state(namespace).contains(route) == always);
         }
     }
 
