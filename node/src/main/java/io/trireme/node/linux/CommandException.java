@@ -2,7 +2,7 @@ package io.trireme.node.linux;
 
 /** A program that could not be started, ran past its timeout, or exited with an error. */
 public final class CommandException extends RuntimeException {
-    CommandException(String message) {
+    public CommandException(String message) {
         super(message);
     }
 

@@ -2,6 +2,7 @@ package io.trireme.node.linux;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The kernel's nftables ruleset, changed through the {@code nft} program. */
@@ -33,6 +34,15 @@ public final class Nftables {
      */
     public void apply(String script) throws InterruptedException {
         commands.run(List.of("nft", "-f", "-"), script, TIMEOUT);
+    }
+
+    /** Has nft and the kernel validate a script without applying it, and returns their error. */
+    public Optional<String> findError(String script) throws InterruptedException {
+        var argv = List.of("nft", "--check", "-f", "-");
+        var result = commands.execute(argv, script, TIMEOUT);
+        return result.exitCode() == 0
+                ? Optional.empty()
+                : Optional.of(Commands.failure(argv, result).getMessage());
     }
 
     /**

@@ -25,6 +25,9 @@ public final class CniConfig {
 
     static final String NETWORK = "trireme";
 
+    /** The newest that plugins before 1.0 accept. The file needs nothing newer. */
+    private static final String VERSION = "0.4.0";
+
     private CniConfig() {}
 
     /** Writes the file if it differs. It is written in place: containerd misses a renamed file. */
@@ -65,7 +68,7 @@ public final class CniConfig {
     private static ObjectNode render(List<IpPrefix> podRanges, int mtu, Path ipamDirectory) {
         ObjectNode list = JsonNodeFactory.instance.objectNode();
         ArrayNode plugins =
-                list.put("cniVersion", "1.0.0").put("name", NETWORK).putArray("plugins");
+                list.put("cniVersion", VERSION).put("name", NETWORK).putArray("plugins");
         ObjectNode ipam =
                 plugins.addObject()
                         .put("type", "bridge")

@@ -11,6 +11,7 @@ import io.trireme.node.linux.NftObject.NamedSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 
 /**
  * The nftables objects that implement one frontend.
@@ -22,13 +23,22 @@ import java.util.Locale;
  * ranges need further chains.
  */
 final class FrontendRules {
+    /** The way in which a backend is chosen, the better one first. */
+    enum Layout {
+        SHARED_CHAINS,
+        /** For nft 1.0.2 and older, which cannot make a random number part of a map's key. */
+        CHAIN_PER_PORT
+    }
+
+    private final Layout layout;
     private final FrontendPlan plan;
     private final IpFamily family;
     private final boolean nodePort;
     private final String key;
     private final List<NftObject> objects = new ArrayList<>();
 
-    private FrontendRules(FrontendPlan plan) {
+    private FrontendRules(FrontendPlan plan, Layout layout) {
+        this.layout = layout;
         Frontend frontend = plan.frontend();
         this.plan = plan;
         this.family = frontend.family();
@@ -40,8 +50,8 @@ final class FrontendRules {
                         + frontend.port();
     }
 
-    static List<NftObject> of(FrontendPlan plan) {
-        return new FrontendRules(plan).render();
+    static List<NftObject> of(FrontendPlan plan, Layout layout) {
+        return new FrontendRules(plan, layout).render();
     }
 
     private List<NftObject> render() {
@@ -71,7 +81,11 @@ final class FrontendRules {
                                             ? BaseRules.NO_ENDPOINTS_AT_CLUSTER_IP
                                             : BaseRules.NO_ENDPOINTS);
                     case Target.Balance balance -> {
-                        String random = addRandomChoice(balance);
+                        String random =
+                                switch (layout) {
+                                    case SHARED_CHAINS -> addRandomChoice(balance);
+                                    case CHAIN_PER_PORT -> addOwnRandomChoice(balance);
+                                };
                         yield "goto "
                                 + (plan.port().affinitySeconds() == 0
                                         ? random
@@ -110,6 +124,25 @@ final class FrontendRules {
                             backend.address().getHostAddress() + " . " + backend.port()));
         }
         return name;
+    }
+
+    /** Returns the name of a chain that lists the backends itself. */
+    private String addOwnRandomChoice(Target.Balance balance) {
+        var choices = new StringJoiner(", ");
+        int count = 0;
+        for (Backend backend : balance.backends()) {
+            choices.add(
+                    count++ + " : " + backend.address().getHostAddress() + " . " + backend.port());
+        }
+        List<String> rules = markRules(balance);
+        rules.add(
+                "meta l4proto %s dnat %s addr . port to numgen random mod %d map { %s }"
+                        .formatted(
+                                plan.frontend().protocol().nftName(),
+                                family.nftHeader(),
+                                count,
+                                choices));
+        return addChain("backends-", rules);
     }
 
     /**

@@ -17,6 +17,7 @@ import java.util.Set;
  * on the number of all Services. Not thread-safe.
  */
 final class Ruleset {
+    private final FrontendRules.Layout layout;
     private final Map<ObjectKey, List<FrontendPlan>> services = new HashMap<>();
 
     /** The claims to each frontend, sorted by precedence. Only the first has rules. */
@@ -39,7 +40,8 @@ final class Ruleset {
 
     record Conflict(Frontend frontend, ObjectKey winner, ObjectKey loser) {}
 
-    Ruleset(LocalNode node) {
+    Ruleset(LocalNode node, FrontendRules.Layout layout) {
+        this.layout = layout;
         BaseRules.of(node).forEach(object -> references.put(object, 1));
     }
 
@@ -117,8 +119,8 @@ final class Ruleset {
         return List.copyOf(conflicts);
     }
 
-    private static void count(FrontendPlan plan, int delta, Map<NftObject, Integer> deltas) {
-        FrontendRules.of(plan).forEach(object -> deltas.merge(object, delta, Integer::sum));
+    private void count(FrontendPlan plan, int delta, Map<NftObject, Integer> deltas) {
+        FrontendRules.of(plan, layout).forEach(object -> deltas.merge(object, delta, Integer::sum));
     }
 
     private void addReferences(NftObject object, int delta, Change change) {

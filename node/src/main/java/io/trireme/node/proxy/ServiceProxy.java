@@ -1,5 +1,6 @@
 package io.trireme.node.proxy;
 
+import io.trireme.client.ObjectKey;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.CommandException;
@@ -17,6 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -32,6 +34,8 @@ public final class ServiceProxy implements AutoCloseable {
 
     /** Repairs edits by other programs that are too small for the periodic check to notice. */
     private static final Duration FULL_SYNC_INTERVAL = Duration.ofHours(1);
+
+    private static final Duration REJECTED_RETRY = Duration.ofMinutes(1);
 
     /** Load balancers are asked to avoid the node once syncs have failed for this long. */
     private static final Duration FAILURE_TOLERANCE = Duration.ofMinutes(1);
@@ -49,6 +53,9 @@ public final class ServiceProxy implements AutoCloseable {
 
     /** The last known state of the Node; the rules keep using it if the Node is deleted. */
     private LocalNode node;
+
+    /** The Services that are skipped until the next rewrite, with their errors. */
+    private Map<ObjectKey, String> rejected = Map.of();
 
     /** When syncs began to fail, by {@link System#nanoTime}; empty after a success. */
     private volatile OptionalLong failingSince = OptionalLong.empty();
@@ -156,9 +163,43 @@ public final class ServiceProxy implements AutoCloseable {
     private Ruleset syncAll() throws InterruptedException {
         long start = System.nanoTime();
         node = changes.findLocalNode().orElse(node);
-        var ruleset = new Ruleset(node);
+        var dryRun = new DryRun(nftables, node);
+        FrontendRules.Layout layout = dryRun.requireLayout();
         ServiceChanges.Batch batch = changes.takeAll(node);
+        var ruleset = new Ruleset(node, layout);
         Ruleset.Change change = ruleset.update(batch.plans());
+        rejected = Map.of();
+        try {
+            rewrite(ruleset);
+        } catch (CommandException e) {
+            rejected = dryRun.findRejected(layout, batch.plans());
+            if (rejected.isEmpty()) {
+                throw e;
+            }
+            rejected.forEach(
+                    (service, cause) ->
+                            log.atError()
+                                    .addKeyValue("service", service)
+                                    .addKeyValue("cause", cause)
+                                    .log("Service is skipped because its rules are rejected"));
+            batch.plans().keySet().removeAll(rejected.keySet());
+            ruleset = new Ruleset(node, layout);
+            change = ruleset.update(batch.plans());
+            rewrite(ruleset);
+        }
+        failingSince = OptionalLong.empty();
+        written = true;
+        metrics.synced(true, start);
+        afterSync(batch, change, true);
+        syncConntrackTimeouts();
+        log.atInfo()
+                .addKeyValue("services", batch.plans().size())
+                .addKeyValue("layout", layout)
+                .log("Service rules written");
+        return ruleset;
+    }
+
+    private void rewrite(Ruleset ruleset) throws InterruptedException {
         try {
             nftables.apply(
                     Transaction.full(
@@ -171,20 +212,13 @@ public final class ServiceProxy implements AutoCloseable {
                     .log("cannot rewrite the Service table; replacing it");
             nftables.apply(Transaction.replace(BaseRules.TABLE, ruleset.objects()));
         }
-        failingSince = OptionalLong.empty();
-        written = true;
-        metrics.synced(true, start);
-        afterSync(batch, change, true);
-        syncConntrackTimeouts();
-        log.atInfo().addKeyValue("services", batch.plans().size()).log("Service rules written");
-        return ruleset;
     }
 
     /** Returns when the whole table has to be written again. */
     private void followChanges(Ruleset ruleset) throws InterruptedException {
         long start = System.nanoTime();
         long lastCheck = start;
-        while (!hasElapsed(FULL_SYNC_INTERVAL, start)) {
+        while (!hasElapsed(rejected.isEmpty() ? FULL_SYNC_INTERVAL : REJECTED_RETRY, start)) {
             changes.await(checkInterval.minusNanos(System.nanoTime() - lastCheck));
             if (!changes.findLocalNode().orElse(node).equals(node)) {
                 return;
@@ -205,6 +239,7 @@ public final class ServiceProxy implements AutoCloseable {
     private void syncChanged(Ruleset ruleset) throws InterruptedException {
         long start = System.nanoTime();
         ServiceChanges.Batch batch = changes.takeChanged(node);
+        batch.plans().keySet().removeAll(rejected.keySet());
         if (batch.plans().isEmpty()) {
             return;
         }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 final class RulesetTest {
     private static final LocalNode NODE = new LocalNode("here", "", List.of());
 
-    private final Ruleset ruleset = new Ruleset(NODE);
+    private final Ruleset ruleset = new Ruleset(NODE, FrontendRules.Layout.SHARED_CHAINS);
 
     @Test
     void endpointChangeTouchesOnlyItsElements() {
@@ -83,7 +83,7 @@ final class RulesetTest {
 
             change.deleted().forEach(object -> assertTrue(table.remove(object)));
             change.added().forEach(object -> assertTrue(table.add(object)));
-            var fresh = new Ruleset(NODE);
+            var fresh = new Ruleset(NODE, FrontendRules.Layout.SHARED_CHAINS);
             fresh.update(current);
             assertEquals(new HashSet<>(fresh.objects()), table);
         }

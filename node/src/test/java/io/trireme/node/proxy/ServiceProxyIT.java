@@ -482,6 +482,51 @@ final class ServiceProxyIT {
         assertEquals(Set.of("far"), servers(client, "10.96.1.18"));
     }
 
+    @Test
+    void servicesWorkWithAnNftThatRejectsNumgenInAKey() throws Exception {
+        create(
+                service("old-nft", "10.96.2.2"),
+                ready(near.ipv4(), "node1"),
+                ready(far.ipv4(), "node3"));
+        try (var proxy = openRejecting(" . numgen ")) {
+            eventually().until(proxy::isForwarding);
+
+            assertEquals(Set.of("near", "far"), servers(cluster.node(2), "10.96.2.2"));
+        }
+    }
+
+    @Test
+    void serviceWhoseRulesAreRejectedIsSkipped() throws Exception {
+        create(service("accepted", "10.96.2.3"), ready(near.ipv4(), "node1"));
+        create(service("rejected", "10.96.2.4"), ready(near.ipv4(), "node1"));
+        try (var proxy = openRejecting("10.96.2.4")) {
+            eventually().until(proxy::isForwarding);
+
+            assertEquals("near", cluster.node(2).tcp("10.96.2.3", 80).server());
+            assertFalse(table(cluster.node(2)).contains("10.96.2.4"));
+        }
+    }
+
+    /** A proxy on node 2 whose programs fail if their input contains a text. */
+    private static ServiceProxy openRejecting(String text) {
+        TestHost node = cluster.node(2);
+        String filter =
+                "input=$(cat); case $input in *\"$0\"*) exit 1; esac; echo \"$input\" | \"$@\"";
+        return ServiceProxy.open(
+                cluster.context(node),
+                new Commands(
+                        List.of(
+                                "nsenter",
+                                "--net=" + node.namespace().path(),
+                                "sh",
+                                "-c",
+                                filter,
+                                text)),
+                InetAddress.getLoopbackAddress(),
+                ProxyPorts.NONE,
+                NEVER);
+    }
+
     private static Running open(TestHost node, Duration checkInterval) {
         NodeContext context = cluster.context(node);
         return new Running(

@@ -7,7 +7,8 @@ import io.trireme.node.linux.Nftables;
 import io.trireme.node.linux.Transaction;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
 import java.util.Random;
@@ -17,12 +18,14 @@ import java.util.regex.Pattern;
 final class TransactionIT {
     private static final LocalNode NODE = new LocalNode("here", "", List.of());
 
-    @Test
-    void kernelAcceptsRandomChangesAndEndsUpAsAfterARewrite() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void kernelAcceptsRandomChangesAndEndsUpAsAfterARewrite(FrontendRules.Layout layout)
+            throws Exception {
         try (var namespace = NetworkNamespace.open()) {
             var nftables = new Nftables(namespace.commands());
             var random = new Random(1);
-            var ruleset = new Ruleset(NODE);
+            var ruleset = new Ruleset(NODE, layout);
             nftables.apply(
                     Transaction.full(
                             BaseRules.TABLE, ruleset.objects(), nftables.list(BaseRules.TABLE)));
