@@ -19,6 +19,7 @@ final class NodeTaints {
     static final String UNREACHABLE = "node.kubernetes.io/unreachable";
 
     private static final String UNSCHEDULABLE = "node.kubernetes.io/unschedulable";
+    private static final String SANDBOX_UNAVAILABLE = "trireme.io/sandbox-unavailable";
     private static final String NO_SCHEDULE = "NoSchedule";
     private static final String NO_EXECUTE = "NoExecute";
 
@@ -28,6 +29,7 @@ final class NodeTaints {
                     List.of("MemoryPressure", "node.kubernetes.io/memory-pressure"),
                     List.of("DiskPressure", "node.kubernetes.io/disk-pressure"),
                     List.of("NetworkUnavailable", "node.kubernetes.io/network-unavailable"),
+                    List.of("SandboxUnavailable", SANDBOX_UNAVAILABLE),
                     List.of("PIDPressure", "node.kubernetes.io/pid-pressure"));
 
     private static final Set<String> NO_SCHEDULE_KEYS =
@@ -35,6 +37,7 @@ final class NodeTaints {
                     NOT_READY,
                     UNREACHABLE,
                     UNSCHEDULABLE,
+                    SANDBOX_UNAVAILABLE,
                     "node.kubernetes.io/memory-pressure",
                     "node.kubernetes.io/disk-pressure",
                     "node.kubernetes.io/network-unavailable",

@@ -21,17 +21,20 @@ import io.trireme.node.kubelet.server.KubeletReports;
 import io.trireme.node.kubelet.server.KubeletServer;
 import io.trireme.node.kubelet.server.KubeletServerConfig;
 import io.trireme.node.kubelet.status.Machine;
+import io.trireme.node.kubelet.status.NetworkHealth;
 import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
 import io.trireme.node.kubelet.wiring.Kubelet;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.SocketNamespace;
 import io.trireme.node.loadbalancer.ServiceAnnouncer;
+import io.trireme.node.network.CniConfig;
 import io.trireme.node.network.NetworkGate;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
 import io.trireme.node.policy.PolicyEnforcer;
 import io.trireme.node.proxy.ServiceProxy;
 import io.trireme.node.task.Deadline;
+import io.trireme.node.task.HealthTracker;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +46,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -63,6 +68,7 @@ public final class Agent implements AutoCloseable {
 
     private final AgentConfig config;
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+    private final List<HealthTracker> networkParts = new ArrayList<>();
     private DataDirectory directory;
     private ClusterConnection cluster;
     private NodeContext node;
@@ -139,10 +145,12 @@ public final class Agent implements AutoCloseable {
                                             config.dataDirectory().resolve("ipam")),
                                     node));
             network.watch(kernel);
+            networkParts.add(network.health());
         }
         if (config.runs(AgentConfig.Part.PROXY)) {
             var proxy = add(ServiceProxy.open(node, config.proxyPorts()));
             proxy.watch(kernel);
+            networkParts.add(proxy.health());
             if (config.runs(AgentConfig.Part.LOAD_BALANCER)) {
                 add(ServiceAnnouncer.open(node, proxy::isForwarding)).watch(kernel);
             }
@@ -156,6 +164,7 @@ public final class Agent implements AutoCloseable {
                                             clusterDns, dns.domain(), dns.resolvConf()),
                                     node));
             server.watch(kernel);
+            networkParts.add(server.health());
         }
         NetworkGate gate = startNetworkPolicy(clusterDns);
         if (config.runs(AgentConfig.Part.KUBELET)) {
@@ -206,7 +215,14 @@ public final class Agent implements AutoCloseable {
                                             + resource
                                             + " for pods");
                         });
-        var kubelet = add(Kubelet.open(kubeletConfig, settings.policy(), node, runtime, gate));
+        var network =
+                new NetworkHealth(
+                        networkParts,
+                        () ->
+                                config.runs(AgentConfig.Part.NETWORK)
+                                        && CniConfig.isOnlyNetwork(config.cniConfigDirectory()));
+        var kubelet =
+                add(Kubelet.open(kubeletConfig, settings.policy(), node, runtime, gate, network));
         add(LogRotator.open(runtime));
         add(
                 LocalVolumeDirectories.open(

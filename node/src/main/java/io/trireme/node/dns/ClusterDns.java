@@ -9,6 +9,7 @@ import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Nftables;
+import io.trireme.node.task.HealthTracker;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +39,9 @@ public final class ClusterDns implements AutoCloseable {
     private static final Duration UPSTREAM_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PAUSE_MIN = Duration.ofMillis(250);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
+    private static final Duration FAILURE_TOLERANCE = Duration.ofSeconds(30);
+    private static final String ADD_ADDRESS = "add the address";
+    private static final String LISTEN = "listen for pods";
 
     /** A part of the periodic sync. It is tried again in the next one if it fails. */
     private interface Step {
@@ -52,6 +57,7 @@ public final class ClusterDns implements AutoCloseable {
     private final Responder responder;
     private final Peers peers;
     private final Semaphore wakeUp = new Semaphore(0);
+    private final HealthTracker health = new HealthTracker(FAILURE_TOLERANCE);
     private final Thread thread = Thread.ofVirtual().name("cluster-dns").unstarted(this::run);
 
     // The thread owns the fields below.
@@ -87,6 +93,11 @@ public final class ClusterDns implements AutoCloseable {
         FailoverRules.watch(kernel, config.address(), wakeUp::release);
     }
 
+    /** Whether cluster names are answered. Upstream servers and failover do not matter. */
+    public HealthTracker health() {
+        return health;
+    }
+
     private void run() {
         var backoff = new Backoff(PAUSE_MIN, PAUSE_MAX);
         try {
@@ -106,14 +117,25 @@ public final class ClusterDns implements AutoCloseable {
     }
 
     private void sync() throws InterruptedException {
-        attempt("add the address", this::addAddress);
+        attempt(ADD_ADDRESS, this::addAddress);
         while (!directory.awaitSynced(PAUSE_MAX)) {
             log.atWarn().log("cluster DNS is waiting for the list of Services");
         }
         attempt("read the upstream servers", this::readUpstreams);
-        attempt("listen for pods", () -> listen(config.address(), PORT, _ -> true));
+        attempt(LISTEN, () -> listen(config.address(), PORT, _ -> true));
         attempt("listen for other nodes", () -> listen(nodeAddress, Peers.PORT, peers::isNode));
         attempt("set up failover to other nodes", this::applyFailover);
+        findProblem()
+                .ifPresentOrElse(
+                        problem -> health.failed("cannot answer DNS: " + problem),
+                        health::succeeded);
+    }
+
+    private Optional<String> findProblem() throws InterruptedException {
+        var failure = Optional.ofNullable(failures.getOrDefault(ADD_ADDRESS, failures.get(LISTEN)));
+        return failure.isPresent() || peers.answers(new InetSocketAddress(config.address(), PORT))
+                ? failure
+                : Optional.of("no response from " + config.address().getHostAddress());
     }
 
     /** Logs a failure once for as long as it stays the same. */
@@ -122,7 +144,8 @@ public final class ClusterDns implements AutoCloseable {
             step.run();
             failures.remove(name);
         } catch (IOException | RuntimeException e) {
-            if (!e.toString().equals(failures.put(name, e.toString()))) {
+            String error = Objects.toString(e.getMessage(), e.toString());
+            if (!error.equals(failures.put(name, error))) {
                 log.atError()
                         .addKeyValue("step", name)
                         .addKeyValue("error", e.toString())

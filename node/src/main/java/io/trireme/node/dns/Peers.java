@@ -103,12 +103,16 @@ final class Peers {
         var answering = new ArrayList<InetAddress>();
         while (candidates.hasNext() && answering.size() < CHOSEN_MAX) {
             InetAddress address = candidates.next();
-            var response = client.ask(new InetSocketAddress(address, PORT), probe).await();
-            if (response.isSuccess() && !response.getNow().records().isEmpty()) {
+            if (answers(new InetSocketAddress(address, PORT))) {
                 answering.add(address);
             }
         }
         return answering;
+    }
+
+    boolean answers(InetSocketAddress server) throws InterruptedException {
+        var response = client.ask(server, probe).await();
+        return response.isSuccess() && !response.getNow().records().isEmpty();
     }
 
     private Optional<InetAddress> candidate(Node node) {

@@ -99,7 +99,9 @@ record AnnouncementPlan(Map<InetAddress, Entry> addresses) {
                 Optional.ofNullable(node.getStatus())
                         .map(NodeStatus::getConditions)
                         .orElse(List.of());
+        // The agent's own report may be about DNS, and the announcer asks the proxy itself.
         return conditions.stream()
+                .filter(one -> !"KubeletNetworkUnavailable".equals(one.getReason()))
                 .anyMatch(one -> type.equals(one.getType()) && status.equals(one.getStatus()));
     }
 

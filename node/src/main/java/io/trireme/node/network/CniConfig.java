@@ -41,6 +41,21 @@ public final class CniConfig {
         }
     }
 
+    /** Whether the runtime calls no plugins but ours. It uses the first file by name. */
+    public static boolean isOnlyNetwork(Path directory) {
+        try (var files = Files.newDirectoryStream(directory, "*.{conf,conflist,json}")) {
+            for (Path file : files) {
+                if (file.getFileName().toString().compareTo(FILE_NAME) < 0) {
+                    return false;
+                }
+            }
+            return read(directory.resolve(FILE_NAME)).path("plugins").size() == 2;
+        } catch (IOException _) {
+            // Then the runtime may be using any configuration.
+            return false;
+        }
+    }
+
     /** A missing node if the file is missing or incomplete. */
     static JsonNode read(Path file) throws IOException {
         try {

@@ -17,6 +17,7 @@ import io.trireme.node.linux.IpPrefix;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Links;
 import io.trireme.node.linux.Nftables;
+import io.trireme.node.task.HealthTracker;
 import io.trireme.node.task.Tasks;
 
 import org.slf4j.Logger;
@@ -44,6 +45,7 @@ public final class PodNetwork implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PodNetwork.class);
     private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(30);
     private static final Duration SYNC_POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration FAILURE_TOLERANCE = Duration.ofSeconds(30);
     private static final int LOGGED_CHANGES_MAX = 10;
 
     private final PodNetworkConfig config;
@@ -56,6 +58,7 @@ public final class PodNetwork implements AutoCloseable {
     private final HostPortRepair hostPorts;
     private final Tasks tasks = new Tasks();
     private final Semaphore wakeUp = new Semaphore(0);
+    private final HealthTracker health = new HealthTracker(FAILURE_TOLERANCE);
     private final RestartingThread thread = new RestartingThread("pod-network", this::run);
 
     /** The problems of the last sync, so that each is logged once. */
@@ -120,6 +123,11 @@ public final class PodNetwork implements AutoCloseable {
         hostPorts.watch(kernel, IpFamily.of(context.nodeAddress()));
     }
 
+    /** Whether this node can connect its pods. An unreachable peer is no failure. */
+    public HealthTracker health() {
+        return health;
+    }
+
     /** Stops syncing, and leaves devices, routes and rules in place. */
     @Override
     public void close() {
@@ -144,28 +152,35 @@ public final class PodNetwork implements AutoCloseable {
 
     /** Returns the time until the next sync. An event ends a backoff too. */
     private Duration trySync(Backoff backoff) throws InterruptedException {
+        List<Exception> failures;
         try {
-            sync();
-            lastError = "";
-            backoff.reset();
-            return repairInterval;
+            failures = sync();
         } catch (RuntimeException e) {
-            if (!e.toString().equals(lastError)) {
-                log.atError().setCause(e).log("cannot configure the pod network");
-            }
-            lastError = e.toString();
+            failures = List.of(e);
+            reportHealth(failures);
+        }
+        String error = failures.isEmpty() ? "" : failures.toString();
+        if (!error.equals(lastError)) {
+            failures.forEach(
+                    e -> log.atError().setCause(e).log("cannot configure the pod network"));
+            lastError = error;
+        }
+        if (!failures.isEmpty()) {
             return backoff.next();
         }
+        backoff.reset();
+        return repairInterval;
     }
 
-    private void sync() throws InterruptedException {
+    /** Returns the failures of single steps. */
+    private List<Exception> sync() throws InterruptedException {
         Optional<NodeNetwork> self = findSelf();
         if (self.isEmpty()) {
-            return;
+            return List.of();
         }
         if (self.get().podRanges().isEmpty()) {
             report(List.of("this node has no spec.podCIDR yet"));
-            return;
+            return List.of();
         }
         boolean serviceRangesKnown = serviceCidrs.hasSynced();
         Links links = Links.read(commands);
@@ -176,6 +191,11 @@ public final class PodNetwork implements AutoCloseable {
                         serviceRanges(),
                         links);
         report(plan.problems());
+        return apply(plan, links, serviceRangesKnown);
+    }
+
+    private List<Exception> apply(NetworkPlan plan, Links links, boolean serviceRangesKnown)
+            throws InterruptedException {
         var changes = new ArrayList<String>();
         var devices = new Devices(commands, changes::add);
         var failures = new ArrayList<Exception>();
@@ -186,8 +206,9 @@ public final class PodNetwork implements AutoCloseable {
                 failures);
         // A failure below may concern a single peer, which must not keep this node NotReady.
         boolean usable = failures.isEmpty();
+        reportHealth(failures);
         attempt(() -> devices.syncTunnel(plan, links), failures);
-        for (IpPrefix range : self.get().podRanges()) {
+        for (IpPrefix range : plan.self().podRanges()) {
             attempt(
                     () ->
                             new Routes(commands, changes::add)
@@ -203,8 +224,10 @@ public final class PodNetwork implements AutoCloseable {
                     .addKeyValue("changes", changes.stream().limit(LOGGED_CHANGES_MAX).toList())
                     .log("pod network repaired");
         }
-        requireNone(failures);
-        applied = Optional.of(plan).filter(_ -> serviceRangesKnown);
+        if (failures.isEmpty() && serviceRangesKnown) {
+            applied = Optional.of(plan);
+        }
+        return failures;
     }
 
     /** The configured addresses come first, whatever the Node's status says. */
@@ -245,14 +268,11 @@ public final class PodNetwork implements AutoCloseable {
         }
     }
 
-    /** Throws so that the sync is retried. */
-    private static void requireNone(List<Exception> failures) {
-        if (!failures.isEmpty()) {
-            var failure =
-                    new IllegalStateException(
-                            failures.getFirst().getMessage(), failures.getFirst());
-            failures.stream().skip(1).forEach(failure::addSuppressed);
-            throw failure;
+    private void reportHealth(List<Exception> failures) {
+        if (failures.isEmpty()) {
+            health.succeeded();
+        } else {
+            health.failed("cannot configure the pod network: " + failures.getFirst().getMessage());
         }
     }
 

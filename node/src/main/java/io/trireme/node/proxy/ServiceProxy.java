@@ -10,6 +10,7 @@ import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Nftables;
 import io.trireme.node.linux.Transaction;
 import io.trireme.node.network.Sysctls;
+import io.trireme.node.task.HealthTracker;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +20,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -37,7 +37,7 @@ public final class ServiceProxy implements AutoCloseable {
 
     private static final Duration REJECTED_RETRY = Duration.ofMinutes(1);
 
-    /** Load balancers are asked to avoid the node once syncs have failed for this long. */
+    /** Load balancers and the scheduler avoid the node once syncs have failed for this long. */
     private static final Duration FAILURE_TOLERANCE = Duration.ofMinutes(1);
 
     private final Nftables nftables;
@@ -48,6 +48,7 @@ public final class ServiceProxy implements AutoCloseable {
     private final HealthCheckServers healthChecks;
     private final ProxyHealthServer healthServer;
     private final Sysctls sysctls;
+    private final HealthTracker health = new HealthTracker(FAILURE_TOLERANCE);
     private final AtomicBoolean checkRequested = new AtomicBoolean();
     private final List<RestartingThread> threads;
 
@@ -56,9 +57,6 @@ public final class ServiceProxy implements AutoCloseable {
 
     /** The Services that are skipped until the next rewrite, with their errors. */
     private Map<ObjectKey, String> rejected = Map.of();
-
-    /** When syncs began to fail, by {@link System#nanoTime}; empty after a success. */
-    private volatile OptionalLong failingSince = OptionalLong.empty();
 
     private volatile boolean written;
 
@@ -124,6 +122,11 @@ public final class ServiceProxy implements AutoCloseable {
                 });
     }
 
+    /** Whether the rules can be written. A skipped Service is no failure. */
+    public HealthTracker health() {
+        return health;
+    }
+
     /** Whether the rules have been written, and updates have not been failing for long. */
     public boolean isForwarding() {
         return written && isHealthy();
@@ -155,7 +158,7 @@ public final class ServiceProxy implements AutoCloseable {
             }
         } catch (CommandException e) {
             metrics.syncFailed();
-            failingSince = OptionalLong.of(failingSince.orElseGet(System::nanoTime));
+            health.failed("cannot program Services: " + e.getMessage());
             throw e;
         }
     }
@@ -187,7 +190,7 @@ public final class ServiceProxy implements AutoCloseable {
             change = ruleset.update(batch.plans());
             rewrite(ruleset);
         }
-        failingSince = OptionalLong.empty();
+        health.succeeded();
         written = true;
         metrics.synced(true, start);
         afterSync(batch, change, true);
@@ -281,7 +284,7 @@ public final class ServiceProxy implements AutoCloseable {
     }
 
     private boolean isHealthy() {
-        return failingSince.stream().noneMatch(since -> hasElapsed(FAILURE_TOLERANCE, since));
+        return health.health().state() != HealthTracker.State.FAILED;
     }
 
     private static boolean hasElapsed(Duration duration, long sinceNanos) {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -102,6 +103,33 @@ final class DnsFailoverIT {
             assertAnswers("10.96.1.1", pod);
             assertAnswers("10.96.1.1", node);
         }
+    }
+
+    @Test
+    void takenPortAndDroppedQueriesAreFailures() throws Exception {
+        try (var node = NetworkNamespace.open()) {
+            Process agent = start(node, 1);
+            try (var _ = node.call(() -> new DatagramSocket(53))) {
+                letSync(agent);
+                awaitOutput(agent, "cannot answer DNS: cannot listen on /10.96.0.10:53");
+            }
+            awaitOutput(agent, "HEALTHY");
+
+            node.run(
+                    "nft",
+                    "flush ruleset; table ip firewall { chain input { type filter hook input priority 0; drop; }; }");
+
+            awaitOutput(agent, "cannot answer DNS: no response from 10.96.0.10");
+        }
+    }
+
+    private static void awaitOutput(Process process, String text) {
+        await().atMost(LIMIT)
+                .until(
+                        () ->
+                                process.inputReader(UTF_8)
+                                        .lines()
+                                        .anyMatch(line -> line.contains(text)));
     }
 
     @Test

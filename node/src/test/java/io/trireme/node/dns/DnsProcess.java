@@ -59,6 +59,7 @@ final class DnsProcess {
                                         Optional.empty()),
                                 context)) {
             dns.watch(kernel);
+            dns.health().onChange(() -> System.out.println(dns.health().health()));
             System.out.println("opened");
             if (System.in.read() >= 0) {
                 reachable.complete(null);

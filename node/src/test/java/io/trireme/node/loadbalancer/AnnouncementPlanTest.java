@@ -79,6 +79,8 @@ final class AnnouncementPlanTest {
         assertEquals(List.of(Candidacy.KEEP), candidacies(service));
         setCondition("NetworkUnavailable", "True");
         assertEquals(List.of(Candidacy.NONE), candidacies(service));
+        node.getStatus().getConditions().getFirst().setReason("KubeletNetworkUnavailable");
+        assertEquals(List.of(Candidacy.FULL), candidacies(service));
         setCondition("Ready", "True");
         node.getMetadata()
                 .setLabels(Map.of("node.kubernetes.io/exclude-from-external-load-balancers", ""));

@@ -1,6 +1,8 @@
 package io.trireme.node.network;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.node.linux.IpPrefix;
@@ -61,5 +63,20 @@ final class CniConfigTest {
         JsonNode intact = sync(1450);
         Files.writeString(file(), content);
         assertEquals(intact, sync(1450));
+    }
+
+    @Test
+    void chainedPluginOrEarlierFileIsAnotherNetwork() throws IOException {
+        assertFalse(CniConfig.isOnlyNetwork(directory));
+        JsonNode list = sync(1450);
+        Files.createFile(directory.resolve("99-loopback.conf"));
+        assertTrue(CniConfig.isOnlyNetwork(directory));
+
+        Path earlier = Files.createFile(directory.resolve("00-multus.conf"));
+        assertFalse(CniConfig.isOnlyNetwork(directory));
+        Files.delete(earlier);
+        list.withArrayProperty("plugins").addObject().put("type", "istio-cni");
+        Files.writeString(file(), list.toString());
+        assertFalse(CniConfig.isOnlyNetwork(directory));
     }
 }

@@ -12,6 +12,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.NetworkNamespace;
 import io.trireme.node.network.TestHost.Reply;
+import io.trireme.node.task.HealthTracker;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -109,14 +110,16 @@ final class PodNetworkIT {
                                 failNft,
                                 failures.toString()));
         var config = new PodNetworkConfig(directory, directory.resolve("ipam"));
-        try (var _ =
+        try (var network =
                 PodNetwork.open(config, cluster.context(node), commands, Duration.ofHours(1))) {
             eventually().until(() -> Files.size(failures) >= 2);
             assertFalse(Files.exists(cniConfig));
+            assertTrue(network.health().health().cause().contains("nft -f - exited with code 1"));
 
             Files.createFile(directory.resolve("failures.end"));
 
             eventually().until(() -> Files.exists(cniConfig));
+            assertEquals(HealthTracker.State.HEALTHY, network.health().health().state());
         }
     }
 

@@ -31,6 +31,7 @@ import io.trireme.node.network.Sysctls;
 import io.trireme.node.network.TestCluster;
 import io.trireme.node.network.TestHost;
 import io.trireme.node.network.TestHost.Reply;
+import io.trireme.node.task.HealthTracker;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -226,7 +227,7 @@ final class ServiceProxyIT {
         try (var free = new ServerSocket(0, 1, loopback)) {
             port = free.getLocalPort();
         }
-        try (var _ =
+        try (var proxy =
                 ServiceProxy.open(
                         cluster.context(cluster.node(2)),
                         new Commands(List.of("false")),
@@ -235,6 +236,10 @@ final class ServiceProxyIT {
                         NEVER)) {
             eventually().until(() -> get(port, "/proxyMode").endsWith("\r\n\r\nnftables"));
             assertTrue(get(port, "/healthz").startsWith("HTTP/1.1 503 "));
+            eventually()
+                    .until(
+                            () -> proxy.health().health().cause(),
+                            cause -> cause.startsWith("cannot program Services: nft "));
         }
     }
 
@@ -504,6 +509,7 @@ final class ServiceProxyIT {
 
             assertEquals("near", cluster.node(2).tcp("10.96.2.3", 80).server());
             assertFalse(table(cluster.node(2)).contains("10.96.2.4"));
+            assertEquals(HealthTracker.State.HEALTHY, proxy.health().health().state());
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -40,6 +41,7 @@ public final class RuntimeMonitor implements AutoCloseable {
     private final ContainerRuntime runtime;
     private final Tasks tasks = new Tasks();
     private final Wakeup relist = new Wakeup();
+    private final AtomicLong sandboxFailures = new AtomicLong();
     private volatile RuntimeHealth health = RuntimeHealth.UNKNOWN;
     private volatile boolean followingEvents;
 
@@ -72,6 +74,15 @@ public final class RuntimeMonitor implements AutoCloseable {
 
     public RuntimeHealth health() {
         return health;
+    }
+
+    /** Records that a pod's sandbox did not start. Any thread may call it. */
+    public void sandboxFailed() {
+        sandboxFailures.incrementAndGet();
+    }
+
+    public long sandboxFailures() {
+        return sandboxFailures.get();
     }
 
     /** The pods that the runtime held at the last list. */

@@ -26,8 +26,10 @@ import io.trireme.node.kubelet.runtime.RuntimeInfo;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -199,18 +201,14 @@ record NodeStatusPlan(
     /**
      * The reasons of the conditions, other than Ready, whose status has changed. They name Events.
      */
-    static List<String> pressureChanges(NodeStatus before, NodeStatus after) {
+    static List<String> conditionChanges(NodeStatus before, NodeStatus after) {
+        var old = new HashMap<String, String>();
+        before.getConditions().forEach(one -> old.put(one.getType(), one.getStatus()));
         return after.getConditions().stream()
                 .filter(
-                        condition ->
-                                before.getConditions().stream()
-                                        .anyMatch(
-                                                old ->
-                                                        old.getType().equals(condition.getType())
-                                                                && !old.getStatus()
-                                                                        .equals(
-                                                                                condition
-                                                                                        .getStatus())))
+                        one ->
+                                !Objects.equals(
+                                        one.getStatus(), old.getOrDefault(one.getType(), "False")))
                 .filter(condition -> !condition.getType().equals("Ready"))
                 .map(condition -> condition.getReason().replaceFirst("^Kubelet", "Node"))
                 .toList();
@@ -244,7 +242,7 @@ record NodeStatusPlan(
                 .toList();
     }
 
-    private record Conditions(List<NodeCondition> all, String now) {
+    record Conditions(List<NodeCondition> all, String now) {
         void set(String type, boolean holds, Problem ifTrue, Problem ifFalse) {
             NodeCondition condition =
                     all.stream()

@@ -22,6 +22,8 @@ import io.trireme.node.kubelet.runtime.RuntimeMonitor;
 import io.trireme.node.lease.LeaseTiming;
 import io.trireme.node.lease.NodeLease;
 import io.trireme.node.task.Deadline;
+import io.trireme.node.task.HealthTracker;
+import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
 
@@ -60,6 +62,7 @@ public final class NodeStatusReporter implements AutoCloseable {
     private final ResourceClient<Node> nodes;
     private final NodeStatusPlan plan;
     private final NodeLease lease;
+    private final SandboxProbe sandboxProbe;
     private final Tasks tasks = new Tasks();
     private final Wakeup statusWakeup = new Wakeup();
     private final Wakeup leaseWakeup = new Wakeup();
@@ -71,6 +74,7 @@ public final class NodeStatusReporter implements AutoCloseable {
     private volatile String nodeUid = "";
 
     private Consumer<NodeStatus> devices = _ -> {};
+    private NetworkHealth network = new NetworkHealth(List.of(), () -> false);
     private Deadline nextReport = Deadline.now();
     private boolean registered;
 
@@ -85,6 +89,7 @@ public final class NodeStatusReporter implements AutoCloseable {
         this.context = context;
         this.runtime = runtime;
         this.monitor = monitor;
+        this.sandboxProbe = new SandboxProbe(runtime);
         this.informer = informer;
         this.nodes = context.client().resource(Node.class);
         this.plan =
@@ -102,10 +107,20 @@ public final class NodeStatusReporter implements AutoCloseable {
         this.devices = devices;
     }
 
+    /** Has the status report the failures of these parts. Call it before {@link #start}. */
+    public void reportNetwork(NetworkHealth network) {
+        this.network = network;
+        network.parts().forEach(part -> part.onChange(this::wake));
+    }
+
     public void start() {
         informer.addHandler(new NodeHandler());
         tasks.start("node-status", () -> repeat("status", statusWakeup, this::syncStatus));
         tasks.start("node-lease", () -> repeat("lease", leaseWakeup, this::renewLease));
+        sandboxProbe.health().onChange(this::wake);
+        tasks.start(
+                "sandbox-probe",
+                () -> PeriodicTask.repeat(this::probeSandbox, PERIOD, new Wakeup()));
     }
 
     /** The Node, or while no API server has been reached, the one that will be registered. */
@@ -163,6 +178,23 @@ public final class NodeStatusReporter implements AutoCloseable {
         }
     }
 
+    private Duration probeSandbox() throws InterruptedException {
+        RuntimeHealth health = monitor.health();
+        // Otherwise the node is not ready anyway.
+        if (health.problems().isEmpty()) {
+            sandboxProbe.sync(
+                    monitor.sandboxFailures(),
+                    Availability.SANDBOX.isReportedIn(node().getStatus()),
+                    () ->
+                            SandboxProbe.config(
+                                    health.info().orElseThrow().systemdCgroups(),
+                                    network.isOnlyNetwork().getAsBoolean(),
+                                    Long.toHexString(context.random().nextLong()),
+                                    plan.config().podLogsDirectory()));
+        }
+        return PERIOD;
+    }
+
     private void syncStatus() throws InterruptedException {
         Optional<Node> found = register();
         if (found.isEmpty()) {
@@ -177,6 +209,9 @@ public final class NodeStatusReporter implements AutoCloseable {
         String now = context.clock().instant().truncatedTo(ChronoUnit.SECONDS).toString();
         NodeStatus status = plan.status(stored, health, state.get(), findImages(health), now);
         devices.accept(status);
+        Availability.NETWORK.update(
+                stored, status, network.parts().stream().map(HealthTracker::health).toList(), now);
+        Availability.SANDBOX.update(stored, status, List.of(sandboxProbe.health().health()), now);
         if (status.equals(stored) && !nextReport.passed()) {
             return;
         }
@@ -185,7 +220,7 @@ public final class NodeStatusReporter implements AutoCloseable {
         updated.setStatus(status);
         var _ = nodes.updateStatus(updated);
         nextReport = Deadline.in(REPORT_PERIOD);
-        var reasons = new ArrayList<>(NodeStatusPlan.pressureChanges(stored, status));
+        var reasons = new ArrayList<>(NodeStatusPlan.conditionChanges(stored, status));
         if (NodeStatusPlan.isReady(status) != NodeStatusPlan.isReady(stored)) {
             reasons.add(NodeStatusPlan.isReady(status) ? "NodeReady" : "NodeNotReady");
         }

@@ -15,6 +15,7 @@ import io.trireme.node.kubelet.RunningPods;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
 import io.trireme.node.kubelet.stats.NodeStatistics;
 import io.trireme.node.kubelet.status.Machine;
+import io.trireme.node.kubelet.status.NetworkHealth;
 import io.trireme.node.kubelet.status.NodeStatusReporter;
 import io.trireme.node.kubelet.worker.NodeView;
 import io.trireme.node.kubelet.worker.PodWorkers;
@@ -52,7 +53,8 @@ public final class Kubelet implements RunningPods, AutoCloseable {
             KubeletPolicy policy,
             NodeContext context,
             ContainerRuntime runtime,
-            NetworkGate network) {
+            NetworkGate network,
+            NetworkHealth networkHealth) {
         var machine = Machine.read(config.rootDirectory(), config.maxPods());
         Informer<Node> node =
                 context.informers()
@@ -90,6 +92,7 @@ public final class Kubelet implements RunningPods, AutoCloseable {
                 new Housekeeping(policy, context, runtime, workers, reporter, statistics);
         monitor.start(workers::runtimeChanged, reporter::wake);
         workers.start();
+        reporter.reportNetwork(networkHealth);
         reporter.start();
         housekeeping.start();
         return new Kubelet(monitor, workers, reporter, statistics, housekeeping);

@@ -95,6 +95,9 @@ final class PodSetup {
             sandboxGate.reset();
             worker.signal();
         } catch (CriException | ContainerConfigException | ApiClientException e) {
+            if (e instanceof CriException) {
+                parts.monitor().sandboxFailed();
+            }
             fail(
                     pod,
                     new Problem(

@@ -1,0 +1,88 @@
+package io.trireme.node.kubelet.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.trireme.node.cri.ContainerRuntime;
+import io.trireme.node.cri.CriException;
+import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.task.HealthTracker.Health;
+import io.trireme.node.task.HealthTracker.State;
+
+import org.junit.jupiter.api.Test;
+
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+
+final class SandboxProbeTest {
+    private final List<String> sandboxes = new ArrayList<>();
+    private final SandboxProbe probe =
+            new SandboxProbe(
+                    (ContainerRuntime)
+                            Proxy.newProxyInstance(
+                                    getClass().getClassLoader(),
+                                    new Class<?>[] {ContainerRuntime.class},
+                                    (_, method, arguments) ->
+                                            respond(method.getName(), arguments[0].toString())));
+    private boolean pluginMissing;
+    private int started;
+
+    /** Like containerd, this keeps a sandbox whose network it cannot set up or tear down. */
+    private Object respond(String call, String argument) {
+        if (call.equals("sandboxes")) {
+            return sandboxes.stream()
+                    .map(id -> Cri.PodSandbox.newBuilder().setId(id).build())
+                    .toList();
+        }
+        if (call.equals("runSandbox")) {
+            sandboxes.add("%064x".formatted(++started));
+        }
+        if (pluginMissing) {
+            throw new CriException(
+                    CriException.Kind.OTHER,
+                    "Unknown",
+                    "sandbox \"" + sandboxes.getLast() + "\": no plugin");
+        }
+        return call.equals("removeSandbox") ? sandboxes.remove(argument) : sandboxes.getLast();
+    }
+
+    private Health sync(int podFailures, boolean reported) throws InterruptedException {
+        probe.sync(podFailures, reported, Cri.PodSandboxConfig::getDefaultInstance);
+        return probe.health().health();
+    }
+
+    @Test
+    void withoutAFailureOnlyLeftoversAreRemoved() throws Exception {
+        sandboxes.add("left");
+        sync(0, false);
+        assertEquals(0, started);
+        assertEquals(List.of(), sandboxes);
+    }
+
+    @Test
+    void badPodCausesOneProbeAndNoFailure() throws Exception {
+        for (int failures = 1; failures < 10; failures++) {
+            assertEquals(State.HEALTHY, sync(failures, false).state());
+        }
+        assertEquals(1, started);
+        assertEquals(List.of(), sandboxes);
+    }
+
+    @Test
+    void brokenNodeRecoversWithoutAnotherPod() throws Exception {
+        pluginMissing = true;
+        for (int i = 0; i < 10; i++) {
+            assertEquals("cannot start a pod sandbox: sandbox: no plugin", sync(1, false).cause());
+        }
+        assertEquals(3, sandboxes.size());
+
+        pluginMissing = false;
+        assertEquals(State.HEALTHY, sync(1, false).state());
+        assertEquals(List.of(), sandboxes);
+    }
+
+    @Test
+    void restartedAgentProbesIfTheNodeHasTheCondition() throws Exception {
+        assertEquals(State.HEALTHY, sync(0, true).state());
+    }
+}
