@@ -7,7 +7,9 @@ import io.trireme.node.NodeContext;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
+import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Nftables;
+import io.trireme.node.task.HealthTracker;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,11 +17,13 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +39,9 @@ public final class ClusterDns implements AutoCloseable {
     private static final Duration UPSTREAM_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PAUSE_MIN = Duration.ofMillis(250);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
+    private static final Duration FAILURE_TOLERANCE = Duration.ofSeconds(30);
+    private static final String ADD_ADDRESS = "add the address";
+    private static final String LISTEN = "listen for pods";
 
     /** A part of the periodic sync. It is tried again in the next one if it fails. */
     private interface Step {
@@ -49,7 +56,8 @@ public final class ClusterDns implements AutoCloseable {
     private final Forwarder forwarder;
     private final Responder responder;
     private final Peers peers;
-    private final Semaphore nodesChanged = new Semaphore(0);
+    private final Semaphore wakeUp = new Semaphore(0);
+    private final HealthTracker health = new HealthTracker(FAILURE_TOLERANCE);
     private final Thread thread = Thread.ofVirtual().name("cluster-dns").unstarted(this::run);
 
     // The thread owns the fields below.
@@ -74,9 +82,20 @@ public final class ClusterDns implements AutoCloseable {
     /** Returns at once. What fails later, such as binding a port, is logged and retried. */
     public static ClusterDns open(ClusterDnsConfig config, NodeContext context) {
         var dns = new ClusterDns(config, context);
-        dns.peers.onChange(dns.nodesChanged::release);
+        dns.peers.onChange(dns.wakeUp::release);
         dns.thread.start();
         return dns;
+    }
+
+    /** Restores the address and the table as soon as the monitor reports their removal. */
+    public void watch(KernelMonitor kernel) {
+        kernel.onRoutingChange(wakeUp::release);
+        FailoverRules.watch(kernel, config.address(), wakeUp::release);
+    }
+
+    /** Whether cluster names are answered. Upstream servers and failover do not matter. */
+    public HealthTracker health() {
+        return health;
     }
 
     private void run() {
@@ -86,9 +105,9 @@ public final class ClusterDns implements AutoCloseable {
                 sync();
                 // A node that has just changed may need a moment until its DNS server answers.
                 Thread.sleep(PAUSE_MIN);
-                if (nodesChanged.tryAcquire(
+                if (wakeUp.tryAcquire(
                         backoff.next().minus(PAUSE_MIN).toMillis(), TimeUnit.MILLISECONDS)) {
-                    nodesChanged.drainPermits();
+                    wakeUp.drainPermits();
                     backoff.reset();
                 }
             }
@@ -98,14 +117,25 @@ public final class ClusterDns implements AutoCloseable {
     }
 
     private void sync() throws InterruptedException {
-        attempt("add the address", this::addAddress);
+        attempt(ADD_ADDRESS, this::addAddress);
         while (!directory.awaitSynced(PAUSE_MAX)) {
             log.atWarn().log("cluster DNS is waiting for the list of Services");
         }
         attempt("read the upstream servers", this::readUpstreams);
-        attempt("listen for pods", () -> listen(config.address(), PORT, _ -> true));
+        attempt(LISTEN, () -> listen(config.address(), PORT, _ -> true));
         attempt("listen for other nodes", () -> listen(nodeAddress, Peers.PORT, peers::isNode));
         attempt("set up failover to other nodes", this::applyFailover);
+        findProblem()
+                .ifPresentOrElse(
+                        problem -> health.failed("cannot answer DNS: " + problem),
+                        health::succeeded);
+    }
+
+    private Optional<String> findProblem() throws InterruptedException {
+        var failure = Optional.ofNullable(failures.getOrDefault(ADD_ADDRESS, failures.get(LISTEN)));
+        return failure.isPresent() || peers.answers(new InetSocketAddress(config.address(), PORT))
+                ? failure
+                : Optional.of("no response from " + config.address().getHostAddress());
     }
 
     /** Logs a failure once for as long as it stays the same. */
@@ -114,7 +144,8 @@ public final class ClusterDns implements AutoCloseable {
             step.run();
             failures.remove(name);
         } catch (IOException | RuntimeException e) {
-            if (!e.toString().equals(failures.put(name, e.toString()))) {
+            String error = Objects.toString(e.getMessage(), e.toString());
+            if (!error.equals(failures.put(name, error))) {
                 log.atError()
                         .addKeyValue("step", name)
                         .addKeyValue("error", e.toString())
@@ -124,8 +155,8 @@ public final class ClusterDns implements AutoCloseable {
     }
 
     /** With host scope, the kernel never picks the address as the source of other traffic. */
-    private void addAddress() throws InterruptedException {
-        if (!addressAdded) {
+    private void addAddress() throws IOException, InterruptedException {
+        if (!addressAdded || NetworkInterface.getByInetAddress(config.address()) == null) {
             commands.run(
                     "ip",
                     "address",
@@ -135,6 +166,9 @@ public final class ClusterDns implements AutoCloseable {
                     "lo",
                     "scope",
                     "host");
+            if (addressAdded) {
+                log.atWarn().log("cluster DNS address repaired");
+            }
             addressAdded = true;
         }
     }

@@ -23,6 +23,11 @@ import java.util.List;
 public final class CniConfig {
     public static final String FILE_NAME = "10-trireme.conflist";
 
+    static final String NETWORK = "trireme";
+
+    /** The newest that plugins before 1.0 accept. The file needs nothing newer. */
+    private static final String VERSION = "0.4.0";
+
     private CniConfig() {}
 
     /** Writes the file if it differs. It is written in place: containerd misses a renamed file. */
@@ -36,7 +41,23 @@ public final class CniConfig {
         }
     }
 
-    private static JsonNode read(Path file) throws IOException {
+    /** Whether the runtime calls no plugins but ours. It uses the first file by name. */
+    public static boolean isOnlyNetwork(Path directory) {
+        try (var files = Files.newDirectoryStream(directory, "*.{conf,conflist,json}")) {
+            for (Path file : files) {
+                if (file.getFileName().toString().compareTo(FILE_NAME) < 0) {
+                    return false;
+                }
+            }
+            return read(directory.resolve(FILE_NAME)).path("plugins").size() == 2;
+        } catch (IOException _) {
+            // Then the runtime may be using any configuration.
+            return false;
+        }
+    }
+
+    /** A missing node if the file is missing or incomplete. */
+    static JsonNode read(Path file) throws IOException {
         try {
             return ObjectCodec.read(Files.readAllBytes(file), JsonNode.class);
         } catch (NoSuchFileException | MalformedObjectException _) {
@@ -62,7 +83,7 @@ public final class CniConfig {
     private static ObjectNode render(List<IpPrefix> podRanges, int mtu, Path ipamDirectory) {
         ObjectNode list = JsonNodeFactory.instance.objectNode();
         ArrayNode plugins =
-                list.put("cniVersion", "1.0.0").put("name", "trireme").putArray("plugins");
+                list.put("cniVersion", VERSION).put("name", NETWORK).putArray("plugins");
         ObjectNode ipam =
                 plugins.addObject()
                         .put("type", "bridge")

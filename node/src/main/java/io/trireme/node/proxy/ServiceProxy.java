@@ -1,13 +1,16 @@
 package io.trireme.node.proxy;
 
+import io.trireme.client.ObjectKey;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
 import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
+import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.Nftables;
 import io.trireme.node.linux.Transaction;
 import io.trireme.node.network.Sysctls;
+import io.trireme.node.task.HealthTracker;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +19,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The service proxy. It leaves the kernel's rules alone until its informers have synced, rewrites
@@ -31,7 +35,9 @@ public final class ServiceProxy implements AutoCloseable {
     /** Repairs edits by other programs that are too small for the periodic check to notice. */
     private static final Duration FULL_SYNC_INTERVAL = Duration.ofHours(1);
 
-    /** Load balancers are asked to avoid the node once syncs have failed for this long. */
+    private static final Duration REJECTED_RETRY = Duration.ofMinutes(1);
+
+    /** Load balancers and the scheduler avoid the node once syncs have failed for this long. */
     private static final Duration FAILURE_TOLERANCE = Duration.ofMinutes(1);
 
     private final Nftables nftables;
@@ -42,13 +48,15 @@ public final class ServiceProxy implements AutoCloseable {
     private final HealthCheckServers healthChecks;
     private final ProxyHealthServer healthServer;
     private final Sysctls sysctls;
+    private final HealthTracker health = new HealthTracker(FAILURE_TOLERANCE);
+    private final AtomicBoolean checkRequested = new AtomicBoolean();
     private final List<RestartingThread> threads;
 
     /** The last known state of the Node; the rules keep using it if the Node is deleted. */
     private LocalNode node;
 
-    /** When syncs began to fail, by {@link System#nanoTime}; empty after a success. */
-    private volatile OptionalLong failingSince = OptionalLong.empty();
+    /** The Services that are skipped until the next rewrite, with their errors. */
+    private Map<ObjectKey, String> rejected = Map.of();
 
     private volatile boolean written;
 
@@ -67,7 +75,13 @@ public final class ServiceProxy implements AutoCloseable {
                 new HealthCheckServers(context.eventLoops(), healthCheckAddress, this::isHealthy);
         this.healthServer =
                 new ProxyHealthServer(context, healthCheckAddress, ports, this::healthState);
-        this.sysctls = new Sysctls(commands);
+        this.sysctls =
+                new Sysctls(
+                        commands,
+                        change ->
+                                log.atInfo()
+                                        .addKeyValue("change", change)
+                                        .log("conntrack timeout set"));
         this.node = new LocalNode(context.nodeName(), "", List.of());
         this.threads =
                 List.of(
@@ -95,6 +109,22 @@ public final class ServiceProxy implements AutoCloseable {
         proxy.changes.subscribe(proxy.metrics);
         proxy.threads.forEach(RestartingThread::start);
         return proxy;
+    }
+
+    /** Restores the table as soon as the monitor reports a flush. */
+    public void watch(KernelMonitor kernel) {
+        kernel.onChainEmpty(
+                BaseRules.TABLE,
+                "prerouting",
+                () -> {
+                    checkRequested.set(true);
+                    changes.wake();
+                });
+    }
+
+    /** Whether the rules can be written. A skipped Service is no failure. */
+    public HealthTracker health() {
+        return health;
     }
 
     /** Whether the rules have been written, and updates have not been failing for long. */
@@ -128,7 +158,7 @@ public final class ServiceProxy implements AutoCloseable {
             }
         } catch (CommandException e) {
             metrics.syncFailed();
-            failingSince = OptionalLong.of(failingSince.orElseGet(System::nanoTime));
+            health.failed("cannot program Services: " + e.getMessage());
             throw e;
         }
     }
@@ -136,9 +166,43 @@ public final class ServiceProxy implements AutoCloseable {
     private Ruleset syncAll() throws InterruptedException {
         long start = System.nanoTime();
         node = changes.findLocalNode().orElse(node);
-        var ruleset = new Ruleset(node);
+        var dryRun = new DryRun(nftables, node);
+        FrontendRules.Layout layout = dryRun.requireLayout();
         ServiceChanges.Batch batch = changes.takeAll(node);
+        var ruleset = new Ruleset(node, layout);
         Ruleset.Change change = ruleset.update(batch.plans());
+        rejected = Map.of();
+        try {
+            rewrite(ruleset);
+        } catch (CommandException e) {
+            rejected = dryRun.findRejected(layout, batch.plans());
+            if (rejected.isEmpty()) {
+                throw e;
+            }
+            rejected.forEach(
+                    (service, cause) ->
+                            log.atError()
+                                    .addKeyValue("service", service)
+                                    .addKeyValue("cause", cause)
+                                    .log("Service is skipped because its rules are rejected"));
+            batch.plans().keySet().removeAll(rejected.keySet());
+            ruleset = new Ruleset(node, layout);
+            change = ruleset.update(batch.plans());
+            rewrite(ruleset);
+        }
+        health.succeeded();
+        written = true;
+        metrics.synced(true, start);
+        afterSync(batch, change, true);
+        syncConntrackTimeouts();
+        log.atInfo()
+                .addKeyValue("services", batch.plans().size())
+                .addKeyValue("layout", layout)
+                .log("Service rules written");
+        return ruleset;
+    }
+
+    private void rewrite(Ruleset ruleset) throws InterruptedException {
         try {
             nftables.apply(
                     Transaction.full(
@@ -151,26 +215,19 @@ public final class ServiceProxy implements AutoCloseable {
                     .log("cannot rewrite the Service table; replacing it");
             nftables.apply(Transaction.replace(BaseRules.TABLE, ruleset.objects()));
         }
-        failingSince = OptionalLong.empty();
-        written = true;
-        metrics.synced(true, start);
-        afterSync(batch, change, true);
-        syncConntrackTimeouts();
-        log.atInfo().addKeyValue("services", batch.plans().size()).log("Service rules written");
-        return ruleset;
     }
 
     /** Returns when the whole table has to be written again. */
     private void followChanges(Ruleset ruleset) throws InterruptedException {
         long start = System.nanoTime();
         long lastCheck = start;
-        while (!hasElapsed(FULL_SYNC_INTERVAL, start)) {
+        while (!hasElapsed(rejected.isEmpty() ? FULL_SYNC_INTERVAL : REJECTED_RETRY, start)) {
             changes.await(checkInterval.minusNanos(System.nanoTime() - lastCheck));
             if (!changes.findLocalNode().orElse(node).equals(node)) {
                 return;
             }
             syncChanged(ruleset);
-            if (hasElapsed(checkInterval, lastCheck)) {
+            if (checkRequested.getAndSet(false) || hasElapsed(checkInterval, lastCheck)) {
                 if (!nftables.isSetInUse(BaseRules.TABLE, BaseRules.hairpinSet(IpFamily.IPV4))) {
                     log.atWarn().log("Service rules were removed by another program");
                     return;
@@ -185,6 +242,7 @@ public final class ServiceProxy implements AutoCloseable {
     private void syncChanged(Ruleset ruleset) throws InterruptedException {
         long start = System.nanoTime();
         ServiceChanges.Batch batch = changes.takeChanged(node);
+        batch.plans().keySet().removeAll(rejected.keySet());
         if (batch.plans().isEmpty()) {
             return;
         }
@@ -226,7 +284,7 @@ public final class ServiceProxy implements AutoCloseable {
     }
 
     private boolean isHealthy() {
-        return failingSince.stream().noneMatch(since -> hasElapsed(FAILURE_TOLERANCE, since));
+        return health.health().state() != HealthTracker.State.FAILED;
     }
 
     private static boolean hasElapsed(Duration duration, long sinceNanos) {

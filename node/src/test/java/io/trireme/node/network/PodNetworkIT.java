@@ -12,6 +12,7 @@ import io.trireme.client.ApiClient;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.NetworkNamespace;
 import io.trireme.node.network.TestHost.Reply;
+import io.trireme.node.task.HealthTracker;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Real packets between real namespaces. The tests share one {@link TestCluster}. */
@@ -48,6 +50,10 @@ final class PodNetworkIT {
 
     @Test
     void podsAndNodesReachEachOtherWithoutNat() throws Exception {
+        assertAllReachEachOther();
+    }
+
+    private static void assertAllReachEachOther() throws Exception {
         List<TestHost> all =
                 Stream.concat(pods.stream(), Stream.of(1, 2, 3).map(cluster::node)).toList();
         for (TestHost client : all) {
@@ -60,6 +66,30 @@ final class PodNetworkIT {
                     }
                 }
             }
+        }
+    }
+
+    @Test
+    void labelOnOneNodeMovesBothEndsOfASubnetIntoTheTunnel() throws Exception {
+        labelTunnel(true);
+        try {
+            assertAllReachEachOther();
+        } finally {
+            labelTunnel(false);
+        }
+    }
+
+    private static void labelTunnel(boolean always) throws Exception {
+        var nodes = new ApiClient(cluster.api()).resource(Node.class);
+        Node node = nodes.require("", "node1");
+        node.getMetadata()
+                .setLabels(Map.of("networking.trireme.io/tunnel", always ? "always" : ""));
+        nodes.update(node);
+        for (int from : List.of(1, 2)) {
+            // The IPv6 route to the other node is the last change of the sync.
+            NetworkNamespace namespace = cluster.node(from).namespace();
+            String route = cluster.node(3 - from).ipv6() + " via fe80:";
+            eventually().until(() -> state(namespace).contains(route) == always);
         }
     }
 
@@ -80,14 +110,16 @@ final class PodNetworkIT {
                                 failNft,
                                 failures.toString()));
         var config = new PodNetworkConfig(directory, directory.resolve("ipam"));
-        try (var _ =
+        try (var network =
                 PodNetwork.open(config, cluster.context(node), commands, Duration.ofHours(1))) {
             eventually().until(() -> Files.size(failures) >= 2);
             assertFalse(Files.exists(cniConfig));
+            assertTrue(network.health().health().cause().contains("nft -f - exited with code 1"));
 
             Files.createFile(directory.resolve("failures.end"));
 
             eventually().until(() -> Files.exists(cniConfig));
+            assertEquals(HealthTracker.State.HEALTHY, network.health().health().state());
         }
     }
 
@@ -164,6 +196,54 @@ final class PodNetworkIT {
         cluster.restartNetwork(3, Duration.ofHours(1));
     }
 
+    /** The periodic sync is an hour away. */
+    @Test
+    void damageIsRepairedOnTheKernelsEvents() throws Exception {
+        NetworkNamespace node = cluster.node(3).namespace();
+        String before = state(node);
+        try (var kernel = cluster.node(3).monitor()) {
+            cluster.network(3).watch(kernel);
+            for (String damage :
+                    List.of(
+                            "ip route flush proto 116; ip -4 address flush dev trireme0; nft flush ruleset",
+                            "ip link delete trireme0",
+                            "ip route flush dev trireme0",
+                            "cd /proc/sys/net; echo 0 | tee ipv4/ip_forward bridge/bridge-nf-call-iptables")) {
+                node.run("sh", "-ec", damage);
+
+                eventually().alias(damage).untilAsserted(() -> assertEquals(before, state(node)));
+                assertEquals("pod0", pods.getLast().tcp(pods.getFirst().ipv4(), PORT).server());
+                assertEquals("pod0", pods.getLast().tcp(pods.getFirst().ipv6(), PORT).server());
+            }
+        }
+    }
+
+    @Test
+    void hostPortIsRestoredAfterAFlushUntilItsSandboxIsGone() throws Exception {
+        TestHost node = cluster.node(1);
+        cluster.pod("stale", node, 18081);
+        node.namespace()
+                .ip(
+                        "link delete "
+                                + new CniCache(cluster.cniCache(node)).list().getLast().device());
+        cluster.pod("mapped", node, 18080);
+        try (var kernel = node.monitor()) {
+            cluster.network(1).watch(kernel);
+
+            node.namespace().run("nft", "flush", "ruleset");
+
+            for (String address : List.of(node.ipv4(), node.ipv6())) {
+                eventually()
+                        .until(
+                                () -> cluster.outside().tcp(address, 18080).server(),
+                                "mapped"::equals);
+            }
+            Files.delete(cluster.cniCache(node).resolve("trireme-mapped-eth0"));
+            eventually().until(() -> !node.namespace().run("iptables-save").contains("--dport"));
+            eventually().until(() -> state(node.namespace()).contains("trireme-network"));
+        }
+    }
+
     private static String state(NetworkNamespace node) throws InterruptedException {
         return node.run(
                 "sh",
@@ -175,6 +255,8 @@ final class PodNetworkIT {
                           ip $family rule show
                         done
                         ip neighbor show nud permanent | sort
+                        ip -oneline address show dev trireme0 scope global | awk '{ print $4 }'
+                        cat /proc/sys/net/ipv4/ip_forward /proc/sys/net/bridge/bridge-nf-call-iptables
                         bridge fdb show dev trireme-vxlan | sort
                         nft list ruleset""");
     }

@@ -31,6 +31,7 @@ import io.trireme.node.network.Sysctls;
 import io.trireme.node.network.TestCluster;
 import io.trireme.node.network.TestHost;
 import io.trireme.node.network.TestHost.Reply;
+import io.trireme.node.task.HealthTracker;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -186,7 +187,7 @@ final class ServiceProxyIT {
         eventually().until(timeouts, "3600\n86400\n"::equals);
 
         node3.namespace().commands().run(List.of("tee", prefix + "established"), "7200");
-        new Sysctls(node3.namespace().commands()).syncConntrackTimeouts();
+        new Sysctls(node3.namespace().commands(), _ -> {}).syncConntrackTimeouts();
         assertEquals("3600\n7200\n", timeouts.call());
     }
 
@@ -226,7 +227,7 @@ final class ServiceProxyIT {
         try (var free = new ServerSocket(0, 1, loopback)) {
             port = free.getLocalPort();
         }
-        try (var _ =
+        try (var proxy =
                 ServiceProxy.open(
                         cluster.context(cluster.node(2)),
                         new Commands(List.of("false")),
@@ -235,6 +236,10 @@ final class ServiceProxyIT {
                         NEVER)) {
             eventually().until(() -> get(port, "/proxyMode").endsWith("\r\n\r\nnftables"));
             assertTrue(get(port, "/healthz").startsWith("HTTP/1.1 503 "));
+            eventually()
+                    .until(
+                            () -> proxy.health().health().cause(),
+                            cause -> cause.startsWith("cannot program Services: nft "));
         }
     }
 
@@ -453,6 +458,18 @@ final class ServiceProxyIT {
     }
 
     @Test
+    void flushIsRepairedWithoutThePeriodicCheck() throws Exception {
+        create(service("watched", "10.96.2.1"), ready(near.ipv4(), "node1"));
+        try (var kernel = node1.monitor()) {
+            proxies.getFirst().proxy().watch(kernel);
+
+            node1.namespace().run("nft", "flush table " + BaseRules.TABLE);
+
+            eventually().until(() -> client.tcp("10.96.2.1", 80, SHORT).server(), "near"::equals);
+        }
+    }
+
+    @Test
     void badServiceDoesNotAffectOthers() throws Exception {
         create(service("good", "10.96.1.17"), ready(near.ipv4(), "node1"));
         Service bad = sticky("bad", "10.96.1.18", -5);
@@ -468,6 +485,52 @@ final class ServiceProxyIT {
 
         assertEquals(Set.of("near"), servers(client, "10.96.1.17"));
         assertEquals(Set.of("far"), servers(client, "10.96.1.18"));
+    }
+
+    @Test
+    void servicesWorkWithAnNftThatRejectsNumgenInAKey() throws Exception {
+        create(
+                service("old-nft", "10.96.2.2"),
+                ready(near.ipv4(), "node1"),
+                ready(far.ipv4(), "node3"));
+        try (var proxy = openRejecting(" . numgen ")) {
+            eventually().until(proxy::isForwarding);
+
+            assertEquals(Set.of("near", "far"), servers(cluster.node(2), "10.96.2.2"));
+        }
+    }
+
+    @Test
+    void serviceWhoseRulesAreRejectedIsSkipped() throws Exception {
+        create(service("accepted", "10.96.2.3"), ready(near.ipv4(), "node1"));
+        create(service("rejected", "10.96.2.4"), ready(near.ipv4(), "node1"));
+        try (var proxy = openRejecting("10.96.2.4")) {
+            eventually().until(proxy::isForwarding);
+
+            assertEquals("near", cluster.node(2).tcp("10.96.2.3", 80).server());
+            assertFalse(table(cluster.node(2)).contains("10.96.2.4"));
+            assertEquals(HealthTracker.State.HEALTHY, proxy.health().health().state());
+        }
+    }
+
+    /** A proxy on node 2 whose programs fail if their input contains a text. */
+    private static ServiceProxy openRejecting(String text) {
+        TestHost node = cluster.node(2);
+        String filter =
+                "input=$(cat); case $input in *\"$0\"*) exit 1; esac; echo \"$input\" | \"$@\"";
+        return ServiceProxy.open(
+                cluster.context(node),
+                new Commands(
+                        List.of(
+                                "nsenter",
+                                "--net=" + node.namespace().path(),
+                                "sh",
+                                "-c",
+                                filter,
+                                text)),
+                InetAddress.getLoopbackAddress(),
+                ProxyPorts.NONE,
+                NEVER);
     }
 
     private static Running open(TestHost node, Duration checkInterval) {

@@ -96,6 +96,9 @@ final class PodSetup {
             sandboxGate.reset();
             worker.signal();
         } catch (CriException | ContainerConfigException | ApiClientException e) {
+            if (e instanceof CriException) {
+                parts.monitor().sandboxFailed();
+            }
             fail(
                     pod,
                     new Problem(
@@ -151,7 +154,10 @@ final class PodSetup {
     private PodDns dns(Pod pod) throws IOException {
         Optional<Path> file = parts.config().resolvConf();
         return PodDns.of(
-                pod, parts.config(), file.isPresent() ? PodFiles.readIfExists(file.get()) : "");
+                pod,
+                parts.config(),
+                file.isPresent() ? PodFiles.readIfExists(file.get()) : "",
+                PodFiles.readIfExists(PodDns.RESOLVED_CONF));
     }
 
     private Optional<Problem> findObstacle(PodSituation situation) {
