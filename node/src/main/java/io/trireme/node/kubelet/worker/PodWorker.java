@@ -227,7 +227,10 @@ final class PodWorker {
         parts.network().update(desired, podNetworkAddresses(situation), this::wake);
         // Withhold the terminal phase while claims are prepared: it lets them be deallocated.
         boolean unpreparing = situation.terminated() && parts.devices().holdsClaims(pod);
-        report(situation, info.get(), resizePending, !gone && !unpreparing);
+        updateStatus(situation, info.get(), resizePending);
+        if (!gone) {
+            parts.statusWriter().publish(pod, unpreparing ? inReportedPhase(pod) : status);
+        }
         if (unpreparing) {
             wake();
         }
@@ -289,11 +292,8 @@ final class PodWorker {
         reportedResize = pending;
     }
 
-    private void report(
-            PodSituation situation,
-            RuntimeInfo info,
-            Optional<Problem> resizePending,
-            boolean publish) {
+    private void updateStatus(
+            PodSituation situation, RuntimeInfo info, Optional<Problem> resizePending) {
         var context = parts.context();
         PodStatus previous = status;
         boolean wasPending = !"Running".equals(status.getPhase());
@@ -307,9 +307,15 @@ final class PodWorker {
                     .timer("kubelet_pod_start_duration_seconds")
                     .update(startedAt.elapsed());
         }
-        if (publish) {
-            parts.statusWriter().publish(situation.pod(), status);
-        }
+    }
+
+    /**
+     * The status without its new phase. Its reason keeps a restarted agent from starting the pod.
+     */
+    private PodStatus inReportedPhase(Pod pod) {
+        PodStatus withheld = ObjectCodec.copy(status);
+        withheld.setPhase(PodStates.phase(parts.statusWriter().withLatestStatus(pod)));
+        return withheld;
     }
 
     /** A pod that ran before a restart of the agent is not checked again. */

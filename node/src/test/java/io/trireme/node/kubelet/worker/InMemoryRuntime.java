@@ -26,6 +26,8 @@ final class InMemoryRuntime {
 
     final List<Cri.ContainerConfig> created = new CopyOnWriteArrayList<>();
 
+    volatile boolean sandboxesFail;
+
     private final Map<String, Cri.PodSandbox.Builder> sandboxes = new TreeMap<>();
     private final Map<String, Cri.ContainerStatus.Builder> containers = new TreeMap<>();
     private final Map<String, String> sandboxOfContainer = new HashMap<>();
@@ -169,6 +171,9 @@ final class InMemoryRuntime {
     }
 
     private String runSandbox(Cri.PodSandboxConfig config) {
+        if (sandboxesFail) {
+            throw new CriException(CriException.Kind.OTHER, "Unknown", "no network");
+        }
         String id = "s" + ++count;
         sandboxes.put(
                 id,

@@ -91,10 +91,14 @@ final class PodWorkersTest {
 
     @AfterEach
     void stop() {
+        stopKubelet();
+        node.close();
+    }
+
+    private void stopKubelet() {
         while (!closers.isEmpty()) {
             closers.pop().run();
         }
-        node.close();
     }
 
     private static ConditionFactory await() {
@@ -467,6 +471,38 @@ final class PodWorkersTest {
             driver.error = "";
             awaitPod("web", PodStates::finished);
             assertEquals(List.of(), files("pods"));
+        }
+    }
+
+    @Test
+    void evictedPodStaysDownAcrossARestartWhileUnpreparingFails() throws Exception {
+        runtime.sandboxesFail = true;
+        start();
+        awaitCondition("Ready", "True");
+        try (var driver = new TestDraDriver(root, node.context.eventLoops(), "test.io")) {
+            Pod pod =
+                    node.server.add(
+                            FakeNode.parse(
+                                    Pod.class,
+                                    """
+                                    {`metadata`:{`namespace`:`ns`,`name`:`web`},`status`:{`phase`:`Pending`},
+                                     `spec`:{`nodeName`:`n1`,`resourceClaims`:[{`name`:`r`,`resourceClaimName`:`c`}],
+                                      `containers`:[{`name`:`a`,`image`:`app:1`,`resources`:{`claims`:[{`name`:`r`}]}}]}}"""));
+            node.server.add(TestDraDriver.claim("c", "gpu0", pod.getMetadata().getUid()));
+            await().until(() -> node.events.toString().contains("FailedCreatePodSandBox"));
+            driver.error = "busy";
+            assertTrue(workers.control().terminate(pod, Termination.overLimit("too large")));
+            Pod evicted = awaitPod("web", one -> "Evicted".equals(one.getStatus().getReason()));
+            assertEquals("Pending", evicted.getStatus().getPhase());
+
+            stopKubelet();
+            node.context.metrics().removeMatching((_, _) -> true);
+            runtime.sandboxesFail = false;
+            driver.error = "";
+            start();
+
+            assertEquals("Evicted", awaitPod("web", PodStates::finished).getStatus().getReason());
+            assertEquals(List.of(), runtime.calls);
         }
     }
 
