@@ -36,10 +36,10 @@ import java.util.function.ToIntFunction;
 import javax.net.ssl.SSLContext;
 
 /**
- * The agent's load balancer for the API. It keeps one connection to one server and checks its
- * health often while calls wait, rarely while idle, and at once when a call fails. When the server
- * is unreachable or not ready and another is ready, it moves there. Watches then end as if the
- * server had ended them, so informers resume on the new server from their last resourceVersion.
+ * The agent's load balancer for the API. It uses one server at a time and checks its health often
+ * while calls wait, rarely while idle, and at once when a call fails. When the server is
+ * unreachable or not ready and another is ready, it moves there. Watches then end as if the server
+ * had ended them, so informers resume on the new server from their last resourceVersion.
  *
  * <p>A failed call is repeated on the new server only if it certainly had no effect.
  */
@@ -107,7 +107,9 @@ final class ApiBalancer implements ApiTransport {
     }
 
     static Function<URI, ApiTransport> over(SSLContext tls) {
-        return server -> new HttpTransport(HttpTransportConfig.of(List.of(server), tls));
+        return server ->
+                new ConnectionPool(
+                        () -> new HttpTransport(HttpTransportConfig.of(List.of(server), tls)));
     }
 
     /** Moves to a new connection, as a new client certificate requires. */

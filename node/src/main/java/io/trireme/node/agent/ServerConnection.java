@@ -14,7 +14,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** An HTTP/2 connection to one API server, with the calls and streams that use it. */
+/** The transport to one API server, with the calls and streams that use it. */
 final class ServerConnection {
     /** The result of a health check. */
     enum Health {
