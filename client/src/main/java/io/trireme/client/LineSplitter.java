@@ -10,7 +10,7 @@ public final class LineSplitter {
     private int position;
 
     /** The start of an incomplete line. */
-    private final ByteArrayOutputStream begun = new ByteArrayOutputStream();
+    private ByteArrayOutputStream begun = new ByteArrayOutputStream();
 
     /**
      * Adds a chunk. Call it only after {@link #next} has returned all earlier lines.
@@ -49,7 +49,8 @@ public final class LineSplitter {
 
     private byte[] takeBegun() {
         byte[] line = begun.toByteArray();
-        begun.reset();
+        // A reset would keep the largest line's buffer for as long as the watch lasts.
+        begun = new ByteArrayOutputStream();
         return line;
     }
 }
