@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.trireme.node.NodeContext;
+import io.trireme.node.task.Quota;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,19 +16,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
  * The ConfigMaps and Secrets that tracked pods name. Pods that name the same object share its
  * watch. Any thread may call any method. Returned objects are shared and must not be changed.
+ *
+ * <p>Watches and cached bytes are limited for each pod and for the node. An object beyond a limit
+ * is read from the server at each use.
  */
 public final class ReferencedObjects implements AutoCloseable {
+    private static final int WATCHES_MAX = 4000;
+    static final int POD_WATCHES_MAX = 500;
+    private static final int POD_LISTS_MAX = 4;
+    private static final long CACHE_BYTES_MAX = 96 << 20;
+    private static final long POD_CACHE_BYTES_MAX = 16 << 20;
+
     private record Shared(WatchedObject object, Set<String> podUids) {}
 
     private final NodeContext context;
     private final Consumer<String> changedPodUid;
     private final Map<Reference, Shared> watches = new HashMap<>();
     private final Map<String, Set<Reference>> referencesByPod = new HashMap<>();
+    private final Quota<String> cacheBytes = new Quota<>(CACHE_BYTES_MAX, POD_CACHE_BYTES_MAX);
+    private final Set<String> warnedPodUids = ConcurrentHashMap.newKeySet();
     private boolean closed;
 
     private ReferencedObjects(NodeContext context, Consumer<String> changedPodUid) {
@@ -45,26 +59,50 @@ public final class ReferencedObjects implements AutoCloseable {
 
     /** Watches what the pod names now, and no longer what it named before. Returns at once. */
     public void track(Pod pod) {
-        replace(pod.getMetadata().getUid(), Reference.allOf(pod)).forEach(WatchedObject::close);
+        String uid = pod.getMetadata().getUid();
+        Set<Reference> named = Reference.allOf(pod);
+        replace(uid, named).forEach(WatchedObject::close);
+        if (!watchesAll(uid, named) && warnedPodUids.add(uid)) {
+            context.events()
+                    .warning(
+                            pod,
+                            "TooManyWatches",
+                            "The kubelet watches %d ConfigMaps and Secrets for a pod and %d for the node. Changes to the others reach this pod late."
+                                    .formatted(POD_WATCHES_MAX, WATCHES_MAX));
+        }
+    }
+
+    private synchronized boolean watchesAll(String podUid, Set<Reference> named) {
+        return closed || referencesByPod.getOrDefault(podUid, Set.of()).size() == named.size();
     }
 
     /** Ends the watches that only this pod needed. */
     public void release(String podUid) {
+        warnedPodUids.remove(podUid);
         replace(podUid, Set.of()).forEach(WatchedObject::close);
     }
 
     /** Returns the watches that no pod needs any more; the caller closes them outside the lock. */
-    private synchronized List<WatchedObject> replace(String podUid, Set<Reference> wanted) {
+    private synchronized List<WatchedObject> replace(String podUid, Set<Reference> named) {
         if (closed) {
             return List.of();
+        }
+        var share = new PodShare(podUid, new Semaphore(POD_LISTS_MAX, true), cacheBytes);
+        var wanted = new LinkedHashSet<Reference>();
+        for (Reference reference : named) {
+            if (wanted.size() < POD_WATCHES_MAX
+                    && (watches.size() < WATCHES_MAX || watches.containsKey(reference))) {
+                wanted.add(reference);
+                watches.computeIfAbsent(reference, _ -> watch(reference, share))
+                        .podUids()
+                        .add(podUid);
+            }
         }
         Set<Reference> before =
                 wanted.isEmpty()
                         ? referencesByPod.remove(podUid)
                         : referencesByPod.put(podUid, wanted);
-        for (Reference reference : wanted) {
-            watches.computeIfAbsent(reference, this::watch).podUids().add(podUid);
-        }
+
         var unused = new ArrayList<WatchedObject>();
         for (Reference reference : requireNonNullElse(before, Set.<Reference>of())) {
             Set<String> podUids = watches.get(reference).podUids();
@@ -75,9 +113,10 @@ public final class ReferencedObjects implements AutoCloseable {
         return unused;
     }
 
-    private Shared watch(Reference reference) {
+    private Shared watch(Reference reference, PodShare share) {
         Runnable changed = () -> podsNaming(reference).forEach(changedPodUid);
-        return new Shared(WatchedObject.open(reference, context, changed), new LinkedHashSet<>());
+        return new Shared(
+                WatchedObject.open(reference, context, share, changed), new LinkedHashSet<>());
     }
 
     private synchronized List<String> podsNaming(Reference reference) {

@@ -7,11 +7,14 @@ import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectWatch;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.WatchOptions;
+import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.retry.Backoff;
 import io.trireme.node.NodeContext;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import tools.jackson.databind.JsonNode;
 
 import java.time.Duration;
 import java.util.List;
@@ -31,9 +34,23 @@ final class WatchedObject implements AutoCloseable {
     private static final Duration WATCH_LIMIT_MIN = Duration.ofMinutes(5);
     private static final Duration WATCH_HEALTHY_AFTER = Duration.ofSeconds(1);
 
+    /** Always cached, so that a full cache does not affect pods with small objects. */
+    private static final int SMALL_BYTES_MAX = 4096;
+
+    /** The heap that a map entry and its two strings need besides their text. */
+    private static final int ENTRY_BYTES = 100;
+
+    /** An object that does not fit the cache has only a version. A missing one has neither. */
+    private record State(Optional<String> version, Optional<HasMetadata> cached) {
+        boolean isUncached() {
+            return version.isPresent() && cached.isEmpty();
+        }
+    }
+
     private final Reference reference;
     private final ResourceClient<? extends HasMetadata> client;
     private final RandomGenerator random;
+    private final PodShare share;
     private final Runnable changed;
     private final String selector;
     private final Thread thread;
@@ -46,24 +63,30 @@ final class WatchedObject implements AutoCloseable {
     /** Where the next watch starts; empty when a list is needed. Owned by the thread. */
     private String resourceVersion = "";
 
-    private volatile Optional<HasMetadata> object = Optional.empty();
+    /** The part of the cache that this object holds. Owned by the thread. */
+    private long chargedBytes;
+
+    private volatile State known = new State(Optional.empty(), Optional.empty());
     private volatile RuntimeException failure;
     private volatile boolean readFailed;
     private volatile ObjectWatch<?> watch;
     private volatile boolean closed;
 
-    private WatchedObject(Reference reference, NodeContext context, Runnable changed) {
+    private WatchedObject(
+            Reference reference, NodeContext context, PodShare share, Runnable changed) {
         this.reference = reference;
         this.client = context.client().resource(reference.kind());
         this.random = context.random();
+        this.share = share;
         this.changed = changed;
         // The names of image pull secrets are not validated, so they may hold selector syntax.
         this.selector = "metadata.name=" + reference.name().replaceAll("[\\\\,=]", "\\\\$0");
         this.thread = Thread.ofVirtual().name("watch " + reference).unstarted(this::run);
     }
 
-    static WatchedObject open(Reference reference, NodeContext context, Runnable changed) {
-        var watched = new WatchedObject(reference, context, changed);
+    static WatchedObject open(
+            Reference reference, NodeContext context, PodShare share, Runnable changed) {
+        var watched = new WatchedObject(reference, context, share, changed);
         watched.thread.start();
         return watched;
     }
@@ -81,7 +104,10 @@ final class WatchedObject implements AutoCloseable {
                         : ApiUnreachableException.withoutEffect(notSynced(cause), cause);
             }
         }
-        return object;
+        State state = known;
+        return state.isUncached()
+                ? client.find(reference.namespace(), reference.name()).map(HasMetadata.class::cast)
+                : state.cached();
     }
 
     private String notSynced(RuntimeException cause) {
@@ -104,15 +130,15 @@ final class WatchedObject implements AutoCloseable {
             }
         } catch (InterruptedException _) {
             // Only close interrupts this thread.
+        } finally {
+            releaseCache();
         }
     }
 
     private void listAndWatch() throws InterruptedException {
         try {
             if (resourceVersion.isEmpty()) {
-                var list = client.list(reference.namespace(), new ListOptions("", selector, 0, ""));
-                resourceVersion = list.resourceVersion();
-                update(list.items().stream().findFirst().map(HasMetadata.class::cast));
+                list();
             }
             follow();
         } catch (RuntimeException e) {
@@ -126,6 +152,17 @@ final class WatchedObject implements AutoCloseable {
                         .log("watch failed, retrying");
             }
             failure = e;
+        }
+    }
+
+    private void list() throws InterruptedException {
+        share.lists().acquire();
+        try {
+            var list = client.list(reference.namespace(), new ListOptions("", selector, 0, ""));
+            resourceVersion = list.resourceVersion();
+            update(list.items().stream().findFirst().map(HasMetadata.class::cast));
+        } finally {
+            share.lists().release();
         }
     }
 
@@ -149,13 +186,45 @@ final class WatchedObject implements AutoCloseable {
 
     private void update(Optional<HasMetadata> state) {
         state.ifPresent(one -> one.getMetadata().setManagedFields(List.of()));
-        boolean differs = !versionOf(state).equals(versionOf(object));
+        boolean differs = !versionOf(state).equals(known.version());
         boolean first = synced.getCount() > 0;
-        object = state;
+        releaseCache();
+        known = new State(versionOf(state), state.filter(this::tryCache));
         synced.countDown();
         if (differs || (first && readFailed)) {
             changed.run();
         }
+    }
+
+    private boolean tryCache(HasMetadata object) {
+        long bytes = heapBytes(ObjectCodec.toTree(object));
+        if (bytes <= SMALL_BYTES_MAX) {
+            return true;
+        }
+        if (share.cacheBytes().tryAcquire(share.podUid(), bytes)) {
+            chargedBytes = bytes;
+            return true;
+        }
+        if (!known.isUncached()) {
+            log.atWarn()
+                    .addKeyValue("object", reference)
+                    .addKeyValue("bytes", bytes)
+                    .log(
+                            "ConfigMap and Secret cache limit reached; reading the object at each use");
+        }
+        return false;
+    }
+
+    private void releaseCache() {
+        share.cacheBytes().release(share.podUid(), chargedBytes);
+        chargedBytes = 0;
+    }
+
+    private static long heapBytes(JsonNode node) {
+        return ENTRY_BYTES
+                + (node.isString() ? node.stringValue().length() : 0)
+                + node.propertyNames().stream().mapToLong(String::length).sum()
+                + node.valueStream().mapToLong(WatchedObject::heapBytes).sum();
     }
 
     private static Optional<String> versionOf(Optional<HasMetadata> state) {

@@ -3,6 +3,7 @@ package io.trireme.node.kubelet.reference;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -14,9 +15,12 @@ import io.trireme.client.json.StatusReader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 final class ReferencedObjectsTest {
     private static final String NAMES_A = "`volumes`:[{`name`:`v`,`configMap`:{`name`:`a`}}]";
@@ -124,5 +128,54 @@ final class ReferencedObjectsTest {
         node.server.clearInterceptors();
         await().until(() -> node.changedPods.equals(List.of("u")));
         assertEquals(Optional.empty(), valueOfA());
+    }
+
+    private static Pod podNaming(String uid, int count) {
+        return FakeNode.pod(
+                uid,
+                IntStream.range(0, count)
+                        .mapToObj(i -> "{`configMap`:{`name`:`c" + i + "`}}")
+                        .collect(Collectors.joining(",", "`volumes`:[", "]")));
+    }
+
+    private void awaitWatches(int count) {
+        await().atMost(Duration.ofMinutes(1)).until(() -> requests("watch=true").size() == count);
+    }
+
+    @Test
+    void podWithTooManyReferencesIsWarnedAndLeavesWatchesForItsNeighbour() throws Exception {
+        node.put(ConfigMap.class, "c4999", "`data`:{}");
+
+        node.objects.track(podNaming("large", 5000));
+        node.objects.track(podNaming("large", 5000));
+        node.objects.track(FakeNode.pod("neighbour", NAMES_A));
+
+        awaitWatches(ReferencedObjects.POD_WATCHES_MAX + 1);
+        assertTrue(node.objects.findConfigMap("ns", "c4999").isPresent());
+        assertEquals(1, node.events.size());
+        assertTrue(node.events.getFirst().startsWith("Warning TooManyWatches"));
+    }
+
+    @Test
+    void objectsBeyondAPodsShareOfTheCacheAreReadAtEachUse() throws Exception {
+        String value = "v".repeat(1_000_000);
+        for (int i = 0; i < 30; i++) {
+            node.put(ConfigMap.class, "c" + i, "`data`:{`k`:`" + value + "`}");
+        }
+        node.put(ConfigMap.class, "a", "`data`:{`k`:`" + value + "`}");
+
+        node.objects.track(podNaming("large", 30));
+        awaitWatches(30);
+        node.objects.track(FakeNode.pod("neighbour", NAMES_A));
+        awaitWatches(31);
+
+        int readsBefore = requests("configmaps/").size();
+        for (int i = 0; i < 30; i++) {
+            assertEquals(
+                    value,
+                    node.objects.findConfigMap("ns", "c" + i).orElseThrow().getData().get("k"));
+        }
+        assertEquals(Optional.of(value), valueOfA());
+        assertEquals(30 - 16, requests("configmaps/").size() - readsBefore);
     }
 }
