@@ -31,6 +31,9 @@ public interface ContainerRuntime {
 
     List<Cri.PodSandbox> sandboxes(Map<String, String> labels) throws InterruptedException;
 
+    /** Omits the sandboxes of finished pods, of which a node can have thousands. */
+    List<Cri.PodSandbox> readySandboxes() throws InterruptedException;
+
     /** Creates a container, and returns its id. */
     String createContainer(
             String sandboxId, Cri.ContainerConfig config, Cri.PodSandboxConfig sandboxConfig)

@@ -9,6 +9,8 @@ public final class CriException extends RuntimeException {
         NOT_FOUND,
         UNIMPLEMENTED,
         DEADLINE_EXCEEDED,
+        /** The response is above the message size limit of either side. */
+        RESOURCE_EXHAUSTED,
         /** The runtime is stopped or restarting. */
         UNAVAILABLE,
         OTHER

@@ -48,6 +48,11 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
 
     private final Path socket;
     private final ManagedChannel channel;
+    private final RuntimeLists lists =
+            new RuntimeLists(
+                    labels -> listSandboxes(labels, false),
+                    labels -> listSandboxes(labels, true),
+                    this::listContainers);
 
     private GrpcContainerRuntime(Path socket, ManagedChannel channel) {
         this.socket = socket;
@@ -120,7 +125,22 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
 
     @Override
     public List<Cri.PodSandbox> sandboxes(Map<String, String> labels) throws InterruptedException {
+        return lists.sandboxes(labels);
+    }
+
+    @Override
+    public List<Cri.PodSandbox> readySandboxes() throws InterruptedException {
+        return lists.readySandboxes();
+    }
+
+    private List<Cri.PodSandbox> listSandboxes(Map<String, String> labels, boolean onlyReady)
+            throws InterruptedException {
         var filter = Cri.PodSandboxFilter.newBuilder().putAllLabelSelector(labels);
+        if (onlyReady) {
+            filter.setState(
+                    Cri.PodSandboxStateValue.newBuilder()
+                            .setState(Cri.PodSandboxState.SANDBOX_READY));
+        }
         var request = Cri.ListPodSandboxRequest.newBuilder().setFilter(filter).build();
         return call(() -> reading().listPodSandbox(request)).getItemsList();
     }
@@ -163,6 +183,11 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
 
     @Override
     public List<Cri.Container> containers(Map<String, String> labels) throws InterruptedException {
+        return lists.containers(labels);
+    }
+
+    private List<Cri.Container> listContainers(Map<String, String> labels)
+            throws InterruptedException {
         var filter = Cri.ContainerFilter.newBuilder().putAllLabelSelector(labels);
         var request = Cri.ListContainersRequest.newBuilder().setFilter(filter).build();
         return call(() -> reading().listContainers(request)).getContainersList();
@@ -349,6 +374,7 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
                     case NOT_FOUND -> CriException.Kind.NOT_FOUND;
                     case UNIMPLEMENTED -> CriException.Kind.UNIMPLEMENTED;
                     case DEADLINE_EXCEEDED -> CriException.Kind.DEADLINE_EXCEEDED;
+                    case RESOURCE_EXHAUSTED -> CriException.Kind.RESOURCE_EXHAUSTED;
                     case UNAVAILABLE -> CriException.Kind.UNAVAILABLE;
                     default -> CriException.Kind.OTHER;
                 };

@@ -74,7 +74,7 @@ public final class RuntimeMonitor implements AutoCloseable {
         return health;
     }
 
-    /** The pods that the runtime held at the last list. */
+    /** The pods that had a ready sandbox or a container at the last list. */
     public Set<String> podUids() {
         return states.keySet();
     }
@@ -152,7 +152,7 @@ public final class RuntimeMonitor implements AutoCloseable {
 
     private Map<String, Map<String, Enum<?>>> list() throws InterruptedException {
         var pods = new HashMap<String, Map<String, Enum<?>>>();
-        for (var sandbox : runtime.sandboxes(Map.of())) {
+        for (var sandbox : runtime.readySandboxes()) {
             add(pods, sandbox.getLabelsMap(), sandbox.getId(), sandbox.getState());
         }
         for (var container : runtime.containers(Map.of())) {

@@ -70,8 +70,7 @@ final class StatusEndpoints {
     }
 
     ApiReply runningPods() throws InterruptedException {
-        return podList(
-                RuntimePodList.of(runtime.sandboxes(Map.of()), runtime.containers(Map.of())));
+        return podList(RuntimePodList.of(runtime.readySandboxes(), runtime.containers(Map.of())));
     }
 
     private static ApiReply podList(List<Pod> pods) {

@@ -95,6 +95,11 @@ final class InMemoryRuntime {
                             .filter(one -> matches(one.getLabelsMap(), first))
                             .map(Cri.PodSandbox.Builder::build)
                             .toList();
+            case "readySandboxes" ->
+                    sandboxes.values().stream()
+                            .filter(one -> one.getState() == Cri.PodSandboxState.SANDBOX_READY)
+                            .map(Cri.PodSandbox.Builder::build)
+                            .toList();
             case "containers" ->
                     containers.values().stream()
                             .filter(one -> matches(one.getLabelsMap(), first))
