@@ -3,6 +3,8 @@ package io.trireme.node.kubelet.env;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.base.Utf8;
+
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvFromSource;
@@ -17,6 +19,7 @@ import io.trireme.api.text.GoText;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
+import io.trireme.client.events.EventRecorder;
 import io.trireme.client.informer.Informer;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.reference.ReferencedObjects;
@@ -27,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Builds a container's environment from Services, {@code envFrom} and {@code env}. */
 public final class ContainerEnvironment {
@@ -36,11 +40,13 @@ public final class ContainerEnvironment {
     private final Informer<Service> services;
     private final ReferencedObjects objects;
     private final DownwardApi downwardApi;
+    private final EventRecorder events;
 
     public ContainerEnvironment(
             NodeContext context, ReferencedObjects objects, Map<String, Quantity> nodeAllocatable) {
         this.services = context.informers().informer(Service.class);
         this.objects = objects;
+        this.events = context.events();
         this.downwardApi = new DownwardApi(nodeAllocatable);
     }
 
@@ -53,14 +59,12 @@ public final class ContainerEnvironment {
      */
     public Map<String, String> resolve(Pod pod, Container container, EnvFile.Source files)
             throws InterruptedException {
-        String namespace = pod.getMetadata().getNamespace();
         var variables = new Variables();
         serviceVariables(pod).forEach(variables::put);
         try {
             for (EnvFromSource source : container.getEnvFrom()) {
                 String prefix = requireNonNullElse(source.getPrefix(), "");
-                entries(namespace, source)
-                        .forEach((key, value) -> variables.put(prefix + key, value));
+                entries(pod, source).forEach((key, value) -> variables.put(prefix + key, value));
             }
             for (EnvVar variable : container.getEnv()) {
                 String text = requireNonNullElse(variable.getValue(), "");
@@ -73,7 +77,16 @@ public final class ContainerEnvironment {
         } catch (ApiClientException | ApiUnreachableException e) {
             throw new ContainerConfigException(e.getMessage(), e);
         }
+        variables.byName.forEach(ContainerEnvironment::requireNoNul);
         return variables.byName;
+    }
+
+    /** runc rejects such a value too, but some versions quote it in the error. */
+    private static void requireNoNul(String name, String value) {
+        if (value.indexOf(0) >= 0) {
+            throw new ContainerConfigException(
+                    "environment variable " + GoText.quoted(name) + " contains a NUL byte");
+        }
     }
 
     /** An environment that fails as soon as it is too large for a process. */
@@ -106,15 +119,14 @@ public final class ContainerEnvironment {
         return variables;
     }
 
-    private Map<String, String> entries(String namespace, EnvFromSource source)
-            throws InterruptedException {
+    private Map<String, String> entries(Pod pod, EnvFromSource source) throws InterruptedException {
         if (source.getConfigMapRef() != null) {
             var from = source.getConfigMapRef();
-            return configMap(namespace, from.getName(), from.getOptional());
+            return configMap(pod.getMetadata().getNamespace(), from.getName(), from.getOptional());
         }
         if (source.getSecretRef() != null) {
             var from = source.getSecretRef();
-            return secret(namespace, from.getName(), from.getOptional());
+            return secret(pod, from.getName(), from.getOptional(), _ -> true);
         }
         throw new ContainerConfigException("envFrom has a source that is not supported yet");
     }
@@ -143,7 +155,7 @@ public final class ContainerEnvironment {
         }
         if (source.getSecretKeyRef() != null) {
             var from = source.getSecretKeyRef();
-            var data = secret(namespace, from.getName(), from.getOptional());
+            var data = secret(pod, from.getName(), from.getOptional(), from.getKey()::equals);
             String object = "Secret " + namespace + "/" + from.getName();
             return key(data, from.getKey(), from.getOptional(), object);
         }
@@ -171,18 +183,30 @@ public final class ContainerEnvironment {
                 .orElseGet(() -> missing("configmap", name, optional));
     }
 
-    private Map<String, String> secret(String namespace, String name, Boolean optional)
+    private Map<String, String> secret(
+            Pod pod, String name, Boolean optional, Predicate<String> keys)
             throws InterruptedException {
         var data =
                 new TreeMap<>(
-                        objects.findSecret(namespace, name)
+                        objects.findSecret(pod.getMetadata().getNamespace(), name)
                                 .map(Secret::getData)
                                 .orElseGet(() -> missing("secret", name, optional)));
-        data.replaceAll(
-                (_, value) ->
-                        new String(
-                                Base64.getDecoder().decode(requireNonNullElse(value, "")), UTF_8));
+        data.keySet().removeIf(keys.negate());
+        data.replaceAll((key, value) -> decode(pod, name, key, requireNonNullElse(value, "")));
         return data;
+    }
+
+    /** Only UTF-8 reaches a process: the runtime passes the environment to runc as JSON. */
+    private String decode(Pod pod, String secret, String key, String base64) {
+        byte[] bytes = Base64.getDecoder().decode(base64);
+        if (!Utf8.isWellFormed(bytes)) {
+            events.warning(
+                    pod,
+                    "InvalidEnvironmentVariableValue",
+                    "Key %s of Secret %s is not valid UTF-8, so its variable has U+FFFD in place of the invalid bytes. Mount the Secret as a volume instead."
+                            .formatted(key, secret));
+        }
+        return new String(bytes, UTF_8);
     }
 
     private static Map<String, String> missing(String resource, String name, Boolean optional) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -186,5 +187,34 @@ final class ContainerEnvironmentTest {
         assertEquals(
                 "the container's arguments or environment exceed Linux's limit of 6 MiB",
                 assertThrows(ContainerConfigException.class, () -> resolve(pod)).getMessage());
+    }
+
+    private Map<String, String> resolveBinarySecret(String key) throws InterruptedException {
+        node.put(Secret.class, "b", "`data`:{`random`:`a5/i/4HAeQ==`,`nul`:`YQBi`,`text`:`w6Q=`}");
+        return resolve(
+                FakeNode.pod(
+                        "u",
+                        "`containers`:[{`env`:[{`name`:`K`,`valueFrom`:{`secretKeyRef`:{`name`:`b`,`key`:`%s`}}}]}]"
+                                .formatted(key)));
+    }
+
+    @Test
+    void binaryKeyGivesAWarningOnlyIfItIsUsed() throws InterruptedException {
+        assertEquals(Map.of("K", "ä"), resolveBinarySecret("text"));
+        assertEquals(List.of(), node.events);
+
+        resolveBinarySecret("random");
+
+        assertEquals(
+                List.of(
+                        "Warning InvalidEnvironmentVariableValue: Key random of Secret b is not valid UTF-8, so its variable has U+FFFD in place of the invalid bytes. Mount the Secret as a volume instead."),
+                node.events);
+    }
+
+    @Test
+    void nulByteIsRejectedWithoutQuotingTheValue() {
+        var thrown = assertThrows(ContainerConfigException.class, () -> resolveBinarySecret("nul"));
+
+        assertEquals("environment variable \"K\" contains a NUL byte", thrown.getMessage());
     }
 }
