@@ -27,6 +27,7 @@ import io.trireme.node.loadbalancer.ServiceAnnouncer;
 import io.trireme.node.network.NetworkGate;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
+import io.trireme.node.network.PodRangeGate;
 import io.trireme.node.policy.PolicyEnforcer;
 import io.trireme.node.proxy.ServiceProxy;
 import io.trireme.node.task.Deadline;
@@ -149,7 +150,8 @@ public final class Agent implements AutoCloseable {
         }
         NetworkGate gate = startNetworkPolicy(clusterDns);
         if (config.runs(AgentConfig.Part.KUBELET)) {
-            startKubelet(clusterDns, gate);
+            Path ipam = config.dataDirectory().resolve("ipam");
+            startKubelet(clusterDns, PodRangeGate.open(gate, ipam, node));
         }
         log.atInfo()
                 .addKeyValue("node", config.nodeName())

@@ -27,4 +27,9 @@ public interface NetworkGate {
 
     /** Whether the first container of the pod's sandbox may start. */
     boolean mayStart(String podUid, boolean isStatic) throws InterruptedException;
+
+    /** Whether a pod's address is no longer routed to this node, so the pod needs a new sandbox. */
+    default boolean isStale(String address) {
+        return false;
+    }
 }

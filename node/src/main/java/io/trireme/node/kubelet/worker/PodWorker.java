@@ -57,6 +57,7 @@ final class PodWorker {
     private final PodProbers probers;
     private final PodActions actions;
     private final PodCleanup cleanup;
+    private final StaleSandboxes stale;
     private final AtomicBoolean inputChanged = new AtomicBoolean();
 
     private volatile Pod desired;
@@ -87,6 +88,7 @@ final class PodWorker {
         this.probers = new PodProbers(parts, wakeup);
         this.actions = new PodActions(parts, observer, tasks, wakeup);
         this.cleanup = new PodCleanup(parts);
+        this.stale = new StaleSandboxes(parts, wakeup);
     }
 
     void update(Pod pod) {
@@ -205,7 +207,7 @@ final class PodWorker {
             wakeup.signalAfter(Duration.ofMillis(250));
             return false;
         }
-        RuntimePod runtime = observer.observe().withLostContainers(status);
+        RuntimePod runtime = stale.mark(pod, observer.observe()).withLostContainers(status);
         acceptTermination(pod);
         Optional<Problem> resizePending = Optional.empty();
         if (PodStates.active(pod) && failure.isEmpty()) {
@@ -242,7 +244,8 @@ final class PodWorker {
         if (inputChanged.getAndSet(false)) {
             actions.retryNow();
         }
-        actions.execute(situation, withoutEarlyStarts(situation, PodPlan.plan(situation)));
+        List<PodAction> plan = stale.delayReplacement(PodPlan.plan(situation));
+        actions.execute(situation, withoutEarlyStarts(situation, plan));
         return false;
     }
 

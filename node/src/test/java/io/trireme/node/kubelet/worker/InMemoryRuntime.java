@@ -27,11 +27,13 @@ final class InMemoryRuntime {
     final List<Cri.ContainerConfig> created = new CopyOnWriteArrayList<>();
 
     volatile boolean sandboxesFail;
+    volatile String nextAddress = "10.244.0.5";
 
     private final Map<String, Cri.PodSandbox.Builder> sandboxes = new TreeMap<>();
     private final Map<String, Cri.ContainerStatus.Builder> containers = new TreeMap<>();
     private final Map<String, String> sandboxOfContainer = new HashMap<>();
     private final Map<String, Path> leakedTasks = new HashMap<>();
+    private final Map<String, String> addresses = new HashMap<>();
     private final Path cgroups;
     private int count;
 
@@ -110,7 +112,7 @@ final class InMemoryRuntime {
                             Cri.PodSandboxStatus.newBuilder()
                                     .setNetwork(
                                             Cri.PodSandboxNetworkStatus.newBuilder()
-                                                    .setIp("10.244.0.5"))
+                                                    .setIp(addresses.get(id)))
                                     .build());
             case "findContainer" ->
                     Optional.ofNullable(containers.get(id)).map(Cri.ContainerStatus.Builder::build);
@@ -180,6 +182,7 @@ final class InMemoryRuntime {
             throw new CriException(CriException.Kind.OTHER, "Unknown", "no network");
         }
         String id = "s" + ++count;
+        addresses.put(id, nextAddress);
         sandboxes.put(
                 id,
                 Cri.PodSandbox.newBuilder()

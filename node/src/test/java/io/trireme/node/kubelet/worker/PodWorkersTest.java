@@ -32,6 +32,7 @@ import io.trireme.node.kubelet.shutdown.ShutdownConfig;
 import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.status.NodeStatusReporter;
 import io.trireme.node.network.NetworkGate;
+import io.trireme.node.network.PodRangeGate;
 
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -244,6 +245,37 @@ final class PodWorkersTest {
         wake.get().run();
 
         awaitPod("web", PodStates::ready);
+    }
+
+    @Test
+    void podOutsideTheNodesNewRangeGetsANewSandboxUnlessAnotherNetworkOwnsIt() throws Exception {
+        Files.createFile(
+                Files.createDirectories(root.resolve("ipam/trireme")).resolve("10.244.0.5"));
+        network = PodRangeGate.open(NetworkGate.OPEN, root.resolve("ipam"), node.context);
+        start();
+        create("web", "Burstable");
+        awaitPod("web", PodStates::ready);
+        runtime.nextAddress = "192.0.2.5";
+        writeManifest("foreign", "a");
+        awaitPod("foreign-n1", PodStates::ready);
+        runtime.nextAddress = "10.244.7.2";
+        Files.createFile(root.resolve("ipam/trireme/10.244.7.2"));
+        runtime.calls.clear();
+
+        var _ =
+                node.client
+                        .resource(Node.class)
+                        .patch(
+                                ObjectKey.clusterScoped("n1"),
+                                PatchType.MERGE,
+                                Map.of("spec", Map.of("podCIDR", "10.244.7.0/24")));
+
+        awaitPod(
+                "web",
+                pod -> PodStates.ready(pod) && "10.244.7.2".equals(pod.getStatus().getPodIP()));
+        assertEquals(List.of("stop web/a 30s", "start web/a"), runtime.calls);
+        assertEquals(
+                1, node.events.stream().filter(event -> event.contains("PodCIDRChanged")).count());
     }
 
     @Test
