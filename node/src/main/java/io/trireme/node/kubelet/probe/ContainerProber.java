@@ -14,11 +14,19 @@ import io.trireme.node.task.Wakeup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 
 /** The probes of one running container. The startup probe runs first, then the other two. */
 public final class ContainerProber implements AutoCloseable {
+    /** The runtime returns up to 16 MiB of output for each. */
+    static final int POD_EXECS_MAX = 8;
+
     /** The things that all probers of a pod share. */
-    public record Parts(Checks checks, EventRecorder events, Wakeup worker) {}
+    public record Parts(Checks checks, EventRecorder events, Wakeup worker, Semaphore execs) {
+        public Parts(Checks checks, EventRecorder events, Wakeup worker) {
+            this(checks, events, worker, new Semaphore(POD_EXECS_MAX, true));
+        }
+    }
 
     private final Parts parts;
     private final Pod pod;
@@ -83,7 +91,7 @@ public final class ContainerProber implements AutoCloseable {
         var quickRetries = new QuickRetries(period);
         while (kind == ProbeKind.READINESS || !terminating) {
             var next = Deadline.in(period);
-            CheckResult result = parts.checks().probe(probe, target);
+            CheckResult result = check(probe);
             boolean quiet = kind == ProbeKind.READINESS && !ready && quickRetries.retry(result);
             if (quiet) {
                 Thread.sleep(quickRetries.pause());
@@ -96,6 +104,18 @@ public final class ContainerProber implements AutoCloseable {
                 return;
             }
             Thread.sleep(next.left());
+        }
+    }
+
+    private CheckResult check(Probe probe) throws InterruptedException {
+        if (probe.getExec() == null) {
+            return parts.checks().probe(probe, target);
+        }
+        parts.execs().acquire();
+        try {
+            return parts.checks().probe(probe, target);
+        } finally {
+            parts.execs().release();
         }
     }
 

@@ -35,12 +35,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /** Network probes against servers on loopback. */
@@ -163,6 +165,34 @@ class ChecksIT {
             int port = openssl.serveOnce("pod", response.replace("LONG", "a".repeat(12_000)));
 
             assertEquals("SUCCESS", probe("'httpGet':{'scheme':'HTTPS','port':" + port + "}", 30));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "HTTP/1.0 200 OK\r\n\r\nok",
+                "HTTP/1.1 200 OK\n\nok\n",
+                "HTTP/1.1 200 OK\r\nContent-Length: 500000\r\n\r\nLONG"
+            })
+    void httpProbeReadsABodyToTheCloseOrToItsLimit(String response) throws Exception {
+        try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var thread = Executors.newVirtualThreadPerTaskExecutor()) {
+            listener.setSoTimeout(30_000);
+            var result =
+                    thread.submit(
+                            () -> probe("'httpGet':{'port':" + listener.getLocalPort() + "}", 30));
+            try (var socket = listener.accept()) {
+                socket.getOutputStream()
+                        .write(
+                                response.replace("LONG", "b".repeat(Checks.OUTPUT_BYTES_MAX))
+                                        .getBytes(UTF_8));
+                if (!response.contains("Content-Length")) {
+                    socket.shutdownOutput();
+                }
+
+                assertEquals("SUCCESS", result.get());
+            }
         }
     }
 
