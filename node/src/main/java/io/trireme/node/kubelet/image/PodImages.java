@@ -15,10 +15,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 
 /** The images of one pod, with its running pulls and their back-off. One worker calls it. */
 public final class PodImages {
+    /** Fewer than the node has, so that one pod's slow registry leaves pulls for the others. */
+    private static final int PARALLEL_PULLS_MAX = 2;
+
     private static final Duration BACKOFF_MIN = Duration.ofSeconds(10);
     private static final Duration BACKOFF_MAX = Duration.ofMinutes(5);
 
@@ -48,6 +52,7 @@ public final class PodImages {
     private final EventRecorder recorder;
     private final Tasks tasks;
     private final Wakeup worker;
+    private final Semaphore slots = new Semaphore(PARALLEL_PULLS_MAX, true);
     private final Map<Request, Pull> pulls = new HashMap<>();
 
     public PodImages(ImagePuller puller, EventRecorder recorder, Tasks tasks, Wakeup worker) {
@@ -70,6 +75,7 @@ public final class PodImages {
             return new ImageOutcome.Unavailable(
                     new Problem("InvalidImageName", message), BACKOFF_MAX);
         }
+        cancel(old -> old.fieldPath().equals(request.fieldPath()) && !old.equals(request));
         Pull pull = pulls.computeIfAbsent(request, _ -> new Pull());
         if (pull.running) {
             return new ImageOutcome.Pulling();
@@ -145,6 +151,7 @@ public final class PodImages {
     private void pull(
             Pod pod, String image, Cri.PodSandboxConfig sandbox, Pull pull, EventRecorder events)
             throws InterruptedException {
+        slots.acquire();
         events.normal(pod, "Pulling", "Pulling image \"" + image + "\"");
         var began = Deadline.now();
         try {
@@ -164,6 +171,7 @@ public final class PodImages {
                     Optional.of(
                             new Failure(message, Deadline.now(), Deadline.in(pull.backoff.next())));
         } finally {
+            slots.release();
             pull.running = false;
             worker.signal();
         }
