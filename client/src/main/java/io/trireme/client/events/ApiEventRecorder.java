@@ -28,8 +28,10 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -41,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ApiEventRecorder.class);
     private static final int QUEUE_SIZE = 1000;
+    private static final int QUEUED_PER_OBJECT_MAX = 200;
     private static final int ATTEMPTS_MAX = 3;
     private static final Duration ATTEMPT_PAUSE = Duration.ofSeconds(2);
 
@@ -52,7 +55,8 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
     /** An item in the writer's queue. */
     private sealed interface Entry {}
 
-    private record Pending(ObjectReference about, Note note, Instant at) implements Entry {}
+    private record Pending(String object, ObjectReference about, Note note, Instant at)
+            implements Entry {}
 
     /** The end-of-queue marker. */
     private record End() implements Entry {}
@@ -64,6 +68,7 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
     private final Counter dropped;
     private final EventCorrelator correlator = new EventCorrelator();
     private final BlockingQueue<Entry> queue = new ArrayBlockingQueue<>(QUEUE_SIZE);
+    private final Map<String, Integer> queuedByObject = new ConcurrentHashMap<>();
     private final RestartingThread writer;
 
     private volatile boolean closed;
@@ -140,27 +145,34 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
                         .withResourceVersion(metadata.getResourceVersion())
                         .withFieldPath(fieldPath.isEmpty() ? null : fieldPath)
                         .build();
-        String key =
+        String object =
                 about.getKind()
                         + "/"
                         + metadata.getNamespace()
                         + "/"
                         + metadata.getName()
                         + "/"
-                        + metadata.getUid()
-                        + fieldPath;
+                        + metadata.getUid();
         String text =
                 message.length() <= MESSAGE_LENGTH_MAX
                         ? message
                         : message.substring(0, MESSAGE_LENGTH_MAX);
-        var note = new Note(key, type, reason, text);
-        if (closed || !queue.offer(new Pending(reference, note, clock.instant()))) {
+        var note = new Note(object + fieldPath, type, reason, text);
+        if (queuedByObject.merge(object, 1, Integer::sum) > QUEUED_PER_OBJECT_MAX
+                || closed
+                || !queue.offer(new Pending(object, reference, note, clock.instant()))) {
+            dequeued(object);
             dropped.inc();
         }
     }
 
+    private void dequeued(String object) {
+        queuedByObject.computeIfPresent(object, (_, count) -> count == 1 ? null : count - 1);
+    }
+
     private void write() throws InterruptedException {
         while (queue.take() instanceof Pending pending) {
+            dequeued(pending.object());
             try {
                 write(pending);
             } catch (InterruptedException e) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 class EventRecorderTest {
@@ -103,6 +104,33 @@ class EventRecorderTest {
 
         assertEquals(5, server.stored(Event.class).size());
         recorder.close();
+    }
+
+    @Test
+    void noisyObjectLeavesQueueSpaceForOthers() {
+        var server = new FakeApiServer(InstantSource.system());
+        var recorded = new CompletableFuture<Boolean>();
+        server.intercept(_ -> recorded.join());
+        var recorder =
+                ApiEventRecorder.open(
+                        new ApiClient(server),
+                        "test",
+                        "",
+                        InstantSource.system(),
+                        new MetricRegistry());
+        ConfigMap noisy = map();
+        noisy.getMetadata().setName("noisy");
+        for (int i = 0; i < 10_000; i++) {
+            recorder.forField("field" + i).warning(noisy, "Failed", "again");
+        }
+
+        recorder.normal(map(), "Scaled", "to 3");
+
+        recorded.complete(true);
+        recorder.close(Duration.ofMinutes(1));
+        assertTrue(
+                server.stored(Event.class).stream()
+                        .anyMatch(event -> event.getReason().equals("Scaled")));
     }
 
     @Test
