@@ -1,10 +1,12 @@
 package io.trireme.node.dns;
 
 import io.netty.handler.codec.dns.DnsResponseCode;
+import io.trireme.node.task.Quota;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,10 +24,12 @@ import java.util.function.Consumer;
 final class Forwarder {
     private static final Logger log = LoggerFactory.getLogger(Forwarder.class);
 
-    /** Each holds a socket. Beyond either limit a query gets SERVFAIL at once. */
-    static final int QUERIES_MAX = 512;
+    /** Each holds a socket. Beyond any of these limits a query gets SERVFAIL at once. */
+    private static final int QUERIES_MAX = 2048;
 
+    static final int CLIENT_QUERIES_MAX = 512;
     private static final int WAITING_MAX = 8192;
+    private static final int CLIENT_WAITING_MAX = 2048;
     private static final int ATTEMPTS_MIN = 2;
     private static final long CACHE_BYTES = 4 << 20;
 
@@ -33,7 +37,8 @@ final class Forwarder {
     private final DnsMetrics metrics;
     private final AnswerCache cache = new AnswerCache(CACHE_BYTES, System::nanoTime);
     private final Map<UpstreamQuery, List<Consumer<Answer>>> pending = new HashMap<>();
-    private int waiting;
+    private final Quota<InetAddress> sockets = new Quota<>(QUERIES_MAX, CLIENT_QUERIES_MAX);
+    private final Quota<InetAddress> waiting = new Quota<>(WAITING_MAX, CLIENT_WAITING_MAX);
 
     /** The server that responded last is asked first. */
     private int preferred;
@@ -54,7 +59,7 @@ final class Forwarder {
         return !upstreams.isEmpty();
     }
 
-    void forward(UpstreamQuery query, Consumer<Answer> done) {
+    void forward(UpstreamQuery query, InetAddress sender, Consumer<Answer> done) {
         List<InetSocketAddress> servers = upstreams;
         if (servers.isEmpty()) {
             done.accept(Answer.SERVER_FAILURE);
@@ -67,13 +72,18 @@ final class Forwarder {
             return;
         }
         boolean first = !pending.containsKey(query);
-        if (waiting == WAITING_MAX || (first && pending.size() == QUERIES_MAX)) {
+        Quota<InetAddress> quota = first ? sockets : waiting;
+        if (!quota.tryAcquire(sender, 1)) {
             metrics.forwardRejected();
             done.accept(Answer.SERVER_FAILURE);
             return;
         }
-        pending.computeIfAbsent(query, _ -> new ArrayList<>()).add(done);
-        waiting++;
+        pending.computeIfAbsent(query, _ -> new ArrayList<>())
+                .add(
+                        answer -> {
+                            quota.release(sender, 1);
+                            done.accept(answer);
+                        });
         if (first) {
             attempt(query, servers, preferred, 1);
         }
@@ -119,8 +129,6 @@ final class Forwarder {
 
     private void finish(UpstreamQuery query, Answer answer) {
         cache.put(query, answer);
-        List<Consumer<Answer>> callers = pending.remove(query);
-        waiting -= callers.size();
-        callers.forEach(caller -> caller.accept(answer));
+        pending.remove(query).forEach(caller -> caller.accept(answer));
     }
 }

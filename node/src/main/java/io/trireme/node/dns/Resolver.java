@@ -4,6 +4,7 @@ import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
 
+import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -20,7 +21,7 @@ final class Resolver {
     }
 
     /** Calls {@code done} once, on the event loop: at once unless an upstream server is asked. */
-    void resolve(Message query, Consumer<Answer> done) {
+    void resolve(Message query, InetAddress client, Consumer<Answer> done) {
         if (query.has(Message.OPCODE)) {
             done.accept(Answer.of(DnsResponseCode.NOTIMP));
         } else if (query.question().isEmpty()) {
@@ -30,7 +31,7 @@ final class Resolver {
         } else if (isRefused(query.question().get())) {
             done.accept(Answer.of(DnsResponseCode.REFUSED));
         } else {
-            resolve(query, query.question().get().inLowerCase(), 0, done);
+            resolve(query, client, query.question().get().inLowerCase(), 0, done);
         }
     }
 
@@ -40,14 +41,19 @@ final class Resolver {
                 || question.type().equals(DnsRecordType.IXFR);
     }
 
-    private void resolve(Message query, Question question, int aliases, Consumer<Answer> done) {
+    private void resolve(
+            Message query,
+            InetAddress client,
+            Question question,
+            int aliases,
+            Consumer<Answer> done) {
         Optional<Answer> own = zone.lookUp(question);
         if (own.isEmpty()) {
             if (!forwarder.hasUpstream() && ReverseNames.parse(question.name()).isPresent()) {
                 // Servers look up their clients' addresses, and musl waits seconds after SERVFAIL.
                 done.accept(Answer.of(DnsResponseCode.NXDOMAIN));
             } else {
-                forwarder.forward(UpstreamQuery.of(question, query), done);
+                forwarder.forward(UpstreamQuery.of(question, query), client, done);
             }
         } else if (!isAlias(own.get()) || ClusterZone.asksFor(question, DnsRecordType.CNAME)) {
             done.accept(own.get());
@@ -57,7 +63,12 @@ final class Resolver {
             ResourceRecord alias = own.get().records().getFirst();
             var target =
                     new Question(alias.data().names().getFirst(), question.type()).inLowerCase();
-            resolve(query, target, aliases + 1, answer -> done.accept(answer.behind(alias)));
+            resolve(
+                    query,
+                    client,
+                    target,
+                    aliases + 1,
+                    answer -> done.accept(answer.behind(alias)));
         }
     }
 

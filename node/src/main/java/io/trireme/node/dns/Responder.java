@@ -46,7 +46,7 @@ final class Responder {
                                     query.respond(answer), limit, allocator.ioBuffer()));
                 };
         try {
-            resolver.resolve(query, done);
+            resolver.resolve(query, client, done);
         } catch (RuntimeException e) {
             log.atError()
                     .addKeyValue("question", query.question())

@@ -9,11 +9,14 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.stream.IntStream;
 
 final class ForwarderIT {
     private static final Duration PATIENT = Duration.ofSeconds(20);
@@ -112,7 +115,7 @@ final class ForwarderIT {
             dns.forwarder.useUpstreams(List.of(upstream.address()));
             var ids = new HashSet<Integer>();
             var senders = new HashSet<InetSocketAddress>();
-            for (int i = 0; i < Forwarder.QUERIES_MAX; i++) {
+            for (int i = 0; i < Forwarder.CLIENT_QUERIES_MAX; i++) {
                 client.send(LoopbackDns.query(1, i + ".example."), dns.address);
                 var asked = upstream.receive();
                 ids.add(asked.message().id());
@@ -121,8 +124,28 @@ final class ForwarderIT {
 
             assertEquals("SERVFAIL", dns.summary("one-more.example A"));
             assertEquals("NOERROR; TXT \"1.1.0\"", dns.summary("dns-version.cluster.local TXT"));
-            assertEquals(Forwarder.QUERIES_MAX, senders.size());
-            assertTrue(ids.size() > Forwarder.QUERIES_MAX / 2);
+            assertEquals(Forwarder.CLIENT_QUERIES_MAX, senders.size());
+            assertTrue(ids.size() > Forwarder.CLIENT_QUERIES_MAX / 2);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5120, 5120, 512", "20480, 1, 2049"})
+    void busyClientLeavesQueriesForItsNeighbour(int queries, int names, int accepted)
+            throws Exception {
+        try (var upstream = new UdpPeer();
+                var dns = new LoopbackDns("cluster.local", Duration.ofMinutes(5))) {
+            dns.forwarder.useUpstreams(List.of(upstream.address()));
+
+            assertEquals(
+                    queries - accepted,
+                    dns.countRejected(
+                            "127.0.0.2",
+                            IntStream.range(0, queries)
+                                    .mapToObj(i -> i % names + ".example.")
+                                    .toList()));
+            assertEquals(
+                    0, dns.countRejected("127.0.0.3", List.of("0.example.", "other.example.")));
         }
     }
 }

@@ -22,8 +22,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -128,6 +131,24 @@ final class LoopbackDns implements AutoCloseable {
                         .map(line -> line.split("\\s+IN\\s+", 2)[1].replaceAll("\\s+", " "))
                         .sorted();
         return Stream.concat(status, records).collect(Collectors.joining("; "));
+    }
+
+    /** Forwards queries on behalf of a client, and counts those that fail at once. */
+    int countRejected(String client, List<String> names) throws Exception {
+        Callable<Integer> forwardAll =
+                () -> {
+                    var answers = new ArrayList<Answer>();
+                    for (String name : names) {
+                        var query =
+                                new UpstreamQuery(
+                                        new Question(name, DnsRecordType.A),
+                                        Optional.empty(),
+                                        false);
+                        forwarder.forward(query, InetAddress.ofLiteral(client), answers::add);
+                    }
+                    return answers.size();
+                };
+        return loops.submit(forwardAll).get();
     }
 
     long count(String metricPrefix) {
