@@ -21,7 +21,8 @@ record KubeletHandler(
         StatsEndpoints stats,
         LogsEndpoint logs,
         NodeLogsEndpoint nodeLogs,
-        StreamEndpoints streams)
+        StreamEndpoints streams,
+        PodStreams limit)
         implements RequestHandler {
     private static final PlainTextFailures FAILURES = new PlainTextFailures();
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(20);
@@ -36,17 +37,23 @@ record KubeletHandler(
     @Override
     public void handle(ApiRequest request, Target target) throws IOException, InterruptedException {
         var endpoint = Endpoint.of(request.path());
-        ApiReply reply;
+        Runnable release = () -> {};
         try {
-            authorizer.require(authenticator.require(request), endpoint, request.method());
-            reply = route(endpoint, request);
-        } catch (CriException e) {
-            reply = TextReply.of(500, e.getMessage());
-        } catch (RuntimeException e) {
-            reply = FAILURES.of(e, request);
+            ApiReply reply;
+            try {
+                authorizer.require(authenticator.require(request), endpoint, request.method());
+                release = limit.admit(endpoint, request.path());
+                reply = route(endpoint, request);
+            } catch (CriException e) {
+                reply = TextReply.of(500, e.getMessage());
+            } catch (RuntimeException e) {
+                reply = FAILURES.of(e, request);
+            }
+            status.count(endpoint, reply.status());
+            target.send(reply);
+        } finally {
+            release.run();
         }
-        status.count(endpoint, reply.status());
-        target.send(reply);
     }
 
     private ApiReply route(Endpoint endpoint, ApiRequest request) throws InterruptedException {

@@ -54,7 +54,8 @@ public final class KubeletServer implements AutoCloseable {
                         new StatsEndpoints(reports),
                         new LogsEndpoint(pods, runtime, node.clock()),
                         new NodeLogsEndpoint(Path.of("/var/log")),
-                        new StreamEndpoints(pods, runtime));
+                        new StreamEndpoints(pods, runtime),
+                        new PodStreams());
         var listener =
                 new HttpListener(
                         "kubelet",

@@ -1,5 +1,6 @@
 package io.trireme.node.kubelet.server;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -47,10 +48,12 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -70,6 +73,7 @@ final class KubeletServerIT {
     private final Reviewer reviewer = new Reviewer();
     private final EventLoopGroup eventLoops =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final CompletableFuture<Boolean> slowPod = new CompletableFuture<>();
     private FakeMachine machine;
     private KubeletServer server;
 
@@ -109,7 +113,7 @@ final class KubeletServerIT {
         public void close() {}
     }
 
-    private record OnePod() implements RunningPods {
+    private record OnePod(CompletableFuture<Boolean> slowPod) implements RunningPods {
         @Override
         public boolean awaitSynced(Duration timeout) {
             return true;
@@ -124,6 +128,9 @@ final class KubeletServerIT {
 
         @Override
         public Optional<Pod> findPod(String namespace, String name) {
+            if (name.equals("slow")) {
+                slowPod.join();
+            }
             return pods().stream().filter(_ -> name.equals("web")).findFirst();
         }
 
@@ -154,7 +161,7 @@ final class KubeletServerIT {
                         InstantSource.system(),
                         new SecureRandom(),
                         new MetricRegistry());
-        server = KubeletServer.open(config, node, null, new OnePod(), machine.reports);
+        server = KubeletServer.open(config, node, null, new OnePod(slowPod), machine.reports);
     }
 
     @AfterEach
@@ -337,5 +344,46 @@ final class KubeletServerIT {
             })
     void otherPathsAreNotFound(String path) throws Exception {
         assertEquals("404 404 page not found\n", getAsReader(path));
+    }
+
+    @Test
+    void podAtItsLimitOfStreamsLeavesTheServerToOthers() throws Exception {
+        String path = "/containerLogs/ns/slow/main";
+        var request =
+                HttpRequest.newBuilder(
+                                URI.create(
+                                        "https://127.0.0.1:" + server.address().getPort() + path))
+                        .build();
+        var clients = new ArrayList<HttpClient>();
+        var responses = new ArrayList<CompletableFuture<HttpResponse<String>>>();
+        try {
+            for (int i = 0; i < 2; i++) {
+                var http = HttpClient.newBuilder().sslContext(pki.clientTls(reader)).build();
+                clients.add(http);
+                // Connect first, so that the requests share one HTTP/2 connection.
+                http.send(
+                        HttpRequest.newBuilder(request.uri().resolve("/healthz")).build(),
+                        HttpResponse.BodyHandlers.discarding());
+                for (int stream = 0; stream < 200; stream++) {
+                    responses.add(http.sendAsync(request, HttpResponse.BodyHandlers.ofString()));
+                }
+            }
+            await().atMost(Duration.ofMinutes(1))
+                    .until(
+                            () ->
+                                    responses.stream().filter(one -> !one.isDone()).count()
+                                            == PodStreams.POD_STREAMS_MAX);
+
+            assertEquals(
+                    "429 too many log, exec, attach and port-forward streams: the limit is 256 for a pod and 896 for the node",
+                    getAsReader(path));
+            assertEquals(
+                    "404 pod \"other\" does not exist",
+                    getAsReader("/containerLogs/ns/other/main"));
+        } finally {
+            slowPod.complete(true);
+            clients.forEach(HttpClient::close);
+        }
+        assertEquals("404 pod \"slow\" does not exist", getAsReader(path));
     }
 }
