@@ -32,6 +32,7 @@ import io.trireme.node.network.CniConfig;
 import io.trireme.node.network.NetworkGate;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
+import io.trireme.node.network.PodRangeGate;
 import io.trireme.node.policy.PolicyEnforcer;
 import io.trireme.node.proxy.ServiceProxy;
 import io.trireme.node.task.Deadline;
@@ -169,7 +170,8 @@ public final class Agent implements AutoCloseable {
         }
         NetworkGate gate = startNetworkPolicy(clusterDns);
         if (config.runs(AgentConfig.Part.KUBELET)) {
-            startKubelet(clusterDns, gate);
+            Path ipam = config.dataDirectory().resolve("ipam");
+            startKubelet(clusterDns, PodRangeGate.open(gate, ipam, node));
         }
         log.atInfo()
                 .addKeyValue("node", config.nodeName())

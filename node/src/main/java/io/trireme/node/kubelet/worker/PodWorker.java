@@ -57,6 +57,7 @@ final class PodWorker {
     private final PodProbers probers;
     private final PodActions actions;
     private final PodCleanup cleanup;
+    private final StaleSandboxes stale;
     private final AtomicBoolean inputChanged = new AtomicBoolean();
 
     private volatile Pod desired;
@@ -87,6 +88,7 @@ final class PodWorker {
         this.probers = new PodProbers(parts, wakeup);
         this.actions = new PodActions(parts, observer, tasks, wakeup);
         this.cleanup = new PodCleanup(parts);
+        this.stale = new StaleSandboxes(parts, wakeup);
     }
 
     void update(Pod pod) {
@@ -205,7 +207,7 @@ final class PodWorker {
             wakeup.signalAfter(Duration.ofMillis(250));
             return false;
         }
-        RuntimePod runtime = observer.observe().withLostContainers(status);
+        RuntimePod runtime = stale.mark(pod, observer.observe()).withLostContainers(status);
         acceptTermination(pod);
         Optional<Problem> resizePending = Optional.empty();
         if (PodStates.active(pod) && failure.isEmpty()) {
@@ -227,7 +229,10 @@ final class PodWorker {
         parts.network().update(desired, podNetworkAddresses(situation), this::wake);
         // Withhold the terminal phase while claims are prepared: it lets them be deallocated.
         boolean unpreparing = situation.terminated() && parts.devices().holdsClaims(pod);
-        report(situation, info.get(), resizePending, !gone && !unpreparing);
+        updateStatus(situation, info.get(), resizePending);
+        if (!gone) {
+            parts.statusWriter().publish(pod, unpreparing ? inReportedPhase(pod) : status);
+        }
         if (unpreparing) {
             wake();
         }
@@ -239,7 +244,8 @@ final class PodWorker {
         if (inputChanged.getAndSet(false)) {
             actions.retryNow();
         }
-        actions.execute(situation, withoutEarlyStarts(situation, PodPlan.plan(situation)));
+        List<PodAction> plan = stale.delayReplacement(PodPlan.plan(situation));
+        actions.execute(situation, withoutEarlyStarts(situation, plan));
         return false;
     }
 
@@ -289,11 +295,8 @@ final class PodWorker {
         reportedResize = pending;
     }
 
-    private void report(
-            PodSituation situation,
-            RuntimeInfo info,
-            Optional<Problem> resizePending,
-            boolean publish) {
+    private void updateStatus(
+            PodSituation situation, RuntimeInfo info, Optional<Problem> resizePending) {
         var context = parts.context();
         PodStatus previous = status;
         boolean wasPending = !"Running".equals(status.getPhase());
@@ -307,9 +310,15 @@ final class PodWorker {
                     .timer("kubelet_pod_start_duration_seconds")
                     .update(startedAt.elapsed());
         }
-        if (publish) {
-            parts.statusWriter().publish(situation.pod(), status);
-        }
+    }
+
+    /**
+     * The status without its new phase. Its reason keeps a restarted agent from starting the pod.
+     */
+    private PodStatus inReportedPhase(Pod pod) {
+        PodStatus withheld = ObjectCodec.copy(status);
+        withheld.setPhase(PodStates.phase(parts.statusWriter().withLatestStatus(pod)));
+        return withheld;
     }
 
     /** A pod that ran before a restart of the agent is not checked again. */

@@ -32,6 +32,7 @@ import io.trireme.node.kubelet.shutdown.ShutdownConfig;
 import io.trireme.node.kubelet.status.Machine;
 import io.trireme.node.kubelet.status.NodeStatusReporter;
 import io.trireme.node.network.NetworkGate;
+import io.trireme.node.network.PodRangeGate;
 
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -91,10 +92,14 @@ final class PodWorkersTest {
 
     @AfterEach
     void stop() {
+        stopKubelet();
+        node.close();
+    }
+
+    private void stopKubelet() {
         while (!closers.isEmpty()) {
             closers.pop().run();
         }
-        node.close();
     }
 
     private static ConditionFactory await() {
@@ -240,6 +245,37 @@ final class PodWorkersTest {
         wake.get().run();
 
         awaitPod("web", PodStates::ready);
+    }
+
+    @Test
+    void podOutsideTheNodesNewRangeGetsANewSandboxUnlessAnotherNetworkOwnsIt() throws Exception {
+        Files.createFile(
+                Files.createDirectories(root.resolve("ipam/trireme")).resolve("10.244.0.5"));
+        network = PodRangeGate.open(NetworkGate.OPEN, root.resolve("ipam"), node.context);
+        start();
+        create("web", "Burstable");
+        awaitPod("web", PodStates::ready);
+        runtime.nextAddress = "192.0.2.5";
+        writeManifest("foreign", "a");
+        awaitPod("foreign-n1", PodStates::ready);
+        runtime.nextAddress = "10.244.7.2";
+        Files.createFile(root.resolve("ipam/trireme/10.244.7.2"));
+        runtime.calls.clear();
+
+        var _ =
+                node.client
+                        .resource(Node.class)
+                        .patch(
+                                ObjectKey.clusterScoped("n1"),
+                                PatchType.MERGE,
+                                Map.of("spec", Map.of("podCIDR", "10.244.7.0/24")));
+
+        awaitPod(
+                "web",
+                pod -> PodStates.ready(pod) && "10.244.7.2".equals(pod.getStatus().getPodIP()));
+        assertEquals(List.of("stop web/a 30s", "start web/a"), runtime.calls);
+        assertEquals(
+                1, node.events.stream().filter(event -> event.contains("PodCIDRChanged")).count());
     }
 
     @Test
@@ -467,6 +503,38 @@ final class PodWorkersTest {
             driver.error = "";
             awaitPod("web", PodStates::finished);
             assertEquals(List.of(), files("pods"));
+        }
+    }
+
+    @Test
+    void evictedPodStaysDownAcrossARestartWhileUnpreparingFails() throws Exception {
+        runtime.sandboxesFail = true;
+        start();
+        awaitCondition("Ready", "True");
+        try (var driver = new TestDraDriver(root, node.context.eventLoops(), "test.io")) {
+            Pod pod =
+                    node.server.add(
+                            FakeNode.parse(
+                                    Pod.class,
+                                    """
+                                    {`metadata`:{`namespace`:`ns`,`name`:`web`},`status`:{`phase`:`Pending`},
+                                     `spec`:{`nodeName`:`n1`,`resourceClaims`:[{`name`:`r`,`resourceClaimName`:`c`}],
+                                      `containers`:[{`name`:`a`,`image`:`app:1`,`resources`:{`claims`:[{`name`:`r`}]}}]}}"""));
+            node.server.add(TestDraDriver.claim("c", "gpu0", pod.getMetadata().getUid()));
+            await().until(() -> node.events.toString().contains("FailedCreatePodSandBox"));
+            driver.error = "busy";
+            assertTrue(workers.control().terminate(pod, Termination.overLimit("too large")));
+            Pod evicted = awaitPod("web", one -> "Evicted".equals(one.getStatus().getReason()));
+            assertEquals("Pending", evicted.getStatus().getPhase());
+
+            stopKubelet();
+            node.context.metrics().removeMatching((_, _) -> true);
+            runtime.sandboxesFail = false;
+            driver.error = "";
+            start();
+
+            assertEquals("Evicted", awaitPod("web", PodStates::finished).getStatus().getReason());
+            assertEquals(List.of(), runtime.calls);
         }
     }
 
