@@ -22,6 +22,7 @@ import io.trireme.deploy.command.ServerCommand;
 import io.trireme.deploy.command.SetAddressCommand;
 import io.trireme.deploy.command.StatusCommand;
 import io.trireme.deploy.command.StoreCommand;
+import io.trireme.deploy.command.SupportBundleCommand;
 import io.trireme.deploy.command.TokenCommand;
 import io.trireme.deploy.command.TrainingLoadCommand;
 import io.trireme.deploy.command.UpCommand;
@@ -57,6 +58,7 @@ import java.util.Arrays;
             ChaosCommand.class,
             DownCommand.class,
             LogsCommand.class,
+            SupportBundleCommand.class,
             ImageCommand.class,
             StoreCommand.class,
             UpgradeCommand.class,

@@ -35,7 +35,8 @@ final class ArchitectureTest {
                     .definedBy(
                             packages(
                                     "address|backup|certificates|console|encryption|join|logging|loopback"),
-                            packages("memory|monitoring|roles|scheduling|status|store|virtualip"))
+                            packages(
+                                    "memory|monitoring|roles|scheduling|status|store|support|virtualip"))
                     .layer("configuration")
                     .definedBy(packages("config|pki"))
                     .whereLayer("entry points")

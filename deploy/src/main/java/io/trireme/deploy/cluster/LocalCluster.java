@@ -247,7 +247,7 @@ public final class LocalCluster {
     }
 
     /** The configuration of a server, by its name. */
-    Path configurationFile(String server) {
+    public Path configurationFile(String server) {
         return folder.resolve(server).resolve("server.yaml");
     }
 

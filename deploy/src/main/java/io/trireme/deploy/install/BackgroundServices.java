@@ -2,7 +2,6 @@ package io.trireme.deploy.install;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trireme.deploy.cluster.ProcessFile;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.node.task.Deadline;
 
@@ -49,12 +48,12 @@ final class BackgroundServices implements Services {
                 new ProcessBuilder(command)
                         .directory(files.root().toFile())
                         .redirectErrorStream(true)
-                        .redirectOutput(log(service, "out").toFile());
+                        .redirectOutput(files.log(service, "out").toFile());
         builder.environment().put("TRIREME_NO_BUILD", "1");
-        builder.environment().put("TRIREME_LOG_FILE", log(service, "log").toString());
+        builder.environment().put("TRIREME_LOG_FILE", files.log(service, "log").toString());
         Process process = builder.start();
         try (var gate = process.getOutputStream()) {
-            pidFile(service).write(process.toHandle());
+            files.pidFile(service).write(process.toHandle());
             gate.write('\n');
         }
     }
@@ -67,12 +66,12 @@ final class BackgroundServices implements Services {
 
     @Override
     public boolean isRunning(Service service) throws IOException {
-        return pidFile(service).find().isPresent();
+        return files.pidFile(service).find().isPresent();
     }
 
     @Override
     public void remove(Service service) throws IOException, InterruptedException {
-        pidFile(service).find().ifPresent(ProcessHandle::destroy);
+        files.pidFile(service).find().ifPresent(ProcessHandle::destroy);
         var graceful = Deadline.in(STOP_TIMEOUT);
         var forced = Deadline.in(STOP_TIMEOUT.multipliedBy(2));
         while (isRunning(service)) {
@@ -80,17 +79,17 @@ final class BackgroundServices implements Services {
                 throw new IOException("the " + service.command() + " did not exit after SIGKILL");
             }
             if (graceful.passed()) {
-                pidFile(service).find().ifPresent(ProcessHandle::destroyForcibly);
+                files.pidFile(service).find().ifPresent(ProcessHandle::destroyForcibly);
             }
             Thread.sleep(POLL);
         }
-        pidFile(service).delete();
+        files.pidFile(service).delete();
     }
 
     @Override
     public String logTail(Service service) throws IOException {
         var tail = new ArrayList<String>();
-        for (Path file : List.of(log(service, "log"), log(service, "out"))) {
+        for (Path file : List.of(files.log(service, "log"), files.log(service, "out"))) {
             if (Files.exists(file)) {
                 var lines = new String(Files.readAllBytes(file), UTF_8).lines().toList();
                 tail.addAll(lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
@@ -104,13 +103,5 @@ final class BackgroundServices implements Services {
         return "This machine has no systemd, so Trireme runs in the background and logs to "
                 + files.logs()
                 + ". After a reboot, run this command again.";
-    }
-
-    private Path log(Service service, String extension) {
-        return files.logs().resolve(service.command() + "." + extension);
-    }
-
-    private ProcessFile pidFile(Service service) {
-        return new ProcessFile(files.root().resolve("run/trireme-" + service.command() + ".pid"));
     }
 }

@@ -99,9 +99,8 @@ public final class Machine implements AutoCloseable {
         Path home = Path.of(System.getProperty("trireme.home", ".")).toAbsolutePath().normalize();
         Path launcher =
                 Path.of(System.getProperty("trireme.launcher", home.resolve("trireme").toString()));
-        // The test of sd_booted(3).
         Services services =
-                Files.isDirectory(Path.of("/run/systemd/system"))
+                files.hasSystemd()
                         ? new SystemdServices(files, home, new Commands())
                         : new BackgroundServices(files, launcher);
         return new Machine(
@@ -136,6 +135,12 @@ public final class Machine implements AutoCloseable {
 
     /** The agent's configuration without its address, which the machine may have lost. */
     Optional<AgentConfig> findAgent() throws IOException {
+        return findAgent(files, agentParser);
+    }
+
+    static Optional<AgentConfig> findAgent(
+            MachineFiles files, Function<List<String>, AgentConfig> agentParser)
+            throws IOException {
         if (!Files.exists(files.agentEnv())) {
             return Optional.empty();
         }

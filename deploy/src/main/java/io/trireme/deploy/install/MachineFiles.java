@@ -2,6 +2,7 @@ package io.trireme.deploy.install;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.deploy.cluster.ProcessFile;
 import io.trireme.deploy.pki.DurableFile;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.pki.RecoveryKey;
@@ -91,6 +92,19 @@ public record MachineFiles(Path root) {
     /** Used without systemd only. */
     Path logs() {
         return root.resolve("var/log/trireme");
+    }
+
+    Path log(Service service, String extension) {
+        return logs().resolve(service.command() + "." + extension);
+    }
+
+    ProcessFile pidFile(Service service) {
+        return new ProcessFile(root.resolve("run/trireme-" + service.command() + ".pid"));
+    }
+
+    /** The test of sd_booted(3). */
+    boolean hasSystemd() {
+        return Files.isDirectory(root.resolve("run/systemd/system"));
     }
 
     /** All state except the backups and the install record. */

@@ -1,0 +1,170 @@
+package io.trireme.deploy.support;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiResponse;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.json.StatusReader;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.join.JoinClient;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.node.agent.AgentAccess;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import javax.net.ssl.SSLContext;
+
+/** The items that come from API servers. */
+public final class ApiItems {
+    private static final String TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
+    private static final String ROWS = "includeObject=None&limit=2000";
+
+    /** The messages of the excluded reasons quote the commands and output of containers. */
+    private static final String WARNINGS =
+            "fieldSelector=type=Warning,reason!=Unhealthy,reason!=ProbeWarning,reason!=FailedPostStartHook,reason!=FailedPreStopHook";
+
+    /** Each item connects by itself, so that a damaged configuration fails only those items. */
+    @FunctionalInterface
+    public interface Connector {
+        Endpoint find() throws IOException;
+    }
+
+    /** Servers, and the credentials for them. */
+    public record Endpoint(List<URI> servers, SSLContext tls) {
+        public static Endpoint asAdmin(List<HostPort> servers, Path pkiDir) throws IOException {
+            var admin = ClusterPki.admin(pkiDir).require("copy the operator's admin.* there");
+            return new Endpoint(
+                    servers.stream().map(JoinClient::url).toList(),
+                    AgentAccess.mutualTls(admin.ca(), admin.certificate(), admin.key()));
+        }
+    }
+
+    private ApiItems() {}
+
+    /** The reports that a server has in memory, also without a quorum. */
+    public static List<BundleItem> server(String directory, Connector server) {
+        var items = new ArrayList<BundleItem>();
+        for (String route : List.of("status", "cluster", "members", "events")) {
+            items.add(text(directory + "/" + route + ".json", server, "/trireme/v1/" + route));
+        }
+        items.add(text(directory + "/metrics.txt", server, "/metrics"));
+        items.add(readiness(directory, server));
+        return items;
+    }
+
+    /** Summaries of the cluster's objects, which need a quorum. */
+    public static List<BundleItem> cluster(Connector admin) {
+        return List.of(
+                nodes("cluster/nodes.json", admin, "limit=200"),
+                table("cluster/pods.tsv", admin, "/api/v1/pods?" + ROWS),
+                table("cluster/services.tsv", admin, "/api/v1/services?" + ROWS),
+                table("cluster/warnings.tsv", admin, "/api/v1/events?" + ROWS + "&" + WARNINGS),
+                table(
+                        "cluster/csrs.tsv",
+                        admin,
+                        "/apis/certificates.k8s.io/v1/certificatesigningrequests?" + ROWS));
+    }
+
+    /** A node's view with its own certificate, from a server's cache. */
+    public static List<BundleItem> node(String name, Connector node) {
+        String own = "resourceVersion=0&fieldSelector=";
+        return List.of(
+                readiness("agent", node),
+                nodes("agent/node.json", node, own + "metadata.name=" + name),
+                table(
+                        "agent/pods.tsv",
+                        node,
+                        "/api/v1/pods?" + ROWS + "&" + own + "spec.nodeName=" + name));
+    }
+
+    /** The body lists the checks, whatever the status code. */
+    private static BundleItem readiness(String directory, Connector api) {
+        return new BundleItem(
+                directory + "/api-readyz.txt",
+                () -> new String(call(api, ApiCall.get("/readyz?verbose")).body(), UTF_8));
+    }
+
+    private static BundleItem text(String name, Connector api, String path) {
+        return new BundleItem(name, () -> body(api, ApiCall.get(path)));
+    }
+
+    /** Without annotations, which may hold anything. */
+    private static BundleItem nodes(String name, Connector api, String query) {
+        return new BundleItem(
+                name,
+                () -> {
+                    JsonNode list =
+                            JsonMapper.shared()
+                                    .readTree(body(api, ApiCall.get("/api/v1/nodes?" + query)));
+                    for (JsonNode node : list.path("items")) {
+                        node.withObjectProperty("metadata")
+                                .remove(List.of("annotations", "managedFields"));
+                        node.withObjectProperty("status").remove("images");
+                    }
+                    return list.toPrettyString();
+                });
+    }
+
+    /** The columns of {@code kubectl get -o wide}. The server sends nothing else of an object. */
+    private static BundleItem table(String name, Connector api, String path) {
+        return new BundleItem(
+                name,
+                () -> {
+                    JsonNode table =
+                            JsonMapper.shared()
+                                    .readTree(
+                                            body(
+                                                    api,
+                                                    ApiCall.get(path).withHeader("accept", TABLE)));
+                    var text =
+                            new StringBuilder(
+                                    row(
+                                            table
+                                                    .path("columnDefinitions")
+                                                    .findValues("name")
+                                                    .stream()));
+                    table.path("rows")
+                            .forEach(one -> text.append(row(one.path("cells").valueStream())));
+                    boolean complete = table.at("/metadata/continue").asString("").isEmpty();
+                    return text + (complete ? "" : "[later rows omitted]\n");
+                });
+    }
+
+    private static String row(Stream<JsonNode> cells) {
+        return cells.map(cell -> cell.asString("").replaceAll("\\s", " "))
+                .collect(Collectors.joining("\t", "", "\n"));
+    }
+
+    private static String body(Connector api, ApiCall call)
+            throws IOException, InterruptedException {
+        ApiResponse response = call(api, call);
+        if (!response.success()) {
+            throw new ApiClientException(
+                    StatusReader.read(response.status(), response.headers(), response.body()));
+        }
+        return new String(response.body(), UTF_8);
+    }
+
+    private static ApiResponse call(Connector api, ApiCall call)
+            throws IOException, InterruptedException {
+        Endpoint endpoint = api.find();
+        var config =
+                HttpTransportConfig.of(endpoint.servers(), endpoint.tls())
+                        .withLimits(BundleItem.TIMEOUT, BundleItem.TIMEOUT, BundleItem.TIMEOUT);
+        try (var transport = new HttpTransport(config)) {
+            return transport.call(call);
+        }
+    }
+}
