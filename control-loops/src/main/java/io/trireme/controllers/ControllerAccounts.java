@@ -45,6 +45,7 @@ final class ControllerAccounts {
                     entry("local-volume-provisioner-controller", "local-volume-provisioner"),
                     entry("namespace-controller", "namespace-controller"),
                     entry("network-policy-controller", "network-policy-controller"),
+                    entry("node-claim-controller", "certificate-controller"),
                     entry("node-ipam-controller", "node-controller"),
                     entry("node-lifecycle-controller", "node-controller"),
                     entry("persistentvolume-attach-detach-controller", "attachdetach-controller"),

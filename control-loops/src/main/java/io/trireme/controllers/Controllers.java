@@ -17,6 +17,7 @@ import io.trireme.controllers.cache.ClusterCaches;
 import io.trireme.controllers.cache.MetadataCaches;
 import io.trireme.controllers.certificates.ApprovalLoop;
 import io.trireme.controllers.certificates.CleaningLoop;
+import io.trireme.controllers.certificates.NodeClaimLoop;
 import io.trireme.controllers.certificates.SigningLoop;
 import io.trireme.controllers.clusterroleaggregation.ClusterRoleAggregationLoop;
 import io.trireme.controllers.cronjob.CronJobLoop;
@@ -162,6 +163,7 @@ final class Controllers {
                                             requests(p),
                                             p.caches().services(),
                                             p.keys().certificates(),
+                                            p.rootCertificates(),
                                             p.workers(),
                                             p.metrics())),
                     new Entry(
@@ -171,6 +173,15 @@ final class Controllers {
                                             requests(p),
                                             p.keys().certificates(),
                                             p.config().election().identity(),
+                                            p.rootCertificates(),
+                                            p.workers(),
+                                            p.metrics())),
+                    new Entry(
+                            NodeClaimLoop.NAME,
+                            p ->
+                                    NodeClaimLoop.of(
+                                            p.informers(),
+                                            p.caches().nodes(),
                                             p.workers(),
                                             p.metrics())),
                     new Entry(CleaningLoop.NAME, p -> CleaningLoop.of(requests(p), p.metrics())),

@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
@@ -19,6 +21,8 @@ import io.trireme.api.pem.Pem;
 import io.trireme.api.pod.Amounts;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.DeleteOptions;
 import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
@@ -27,10 +31,13 @@ import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.cluster.JoinTokens;
 import io.trireme.deploy.embedded.EmbeddedControlPlane;
+import io.trireme.deploy.join.ClusterTokens;
+import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.pki.CertificateAuthority;
+import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.node.agent.Agent;
+import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfigException;
 import io.trireme.node.agent.BootstrapToken;
@@ -49,6 +56,7 @@ import io.trireme.node.proxy.ProxyPorts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -106,14 +114,22 @@ final class AgentIT {
         var tls = TlsContexts.mutual(cluster.ca(), cluster.certificate(), cluster.key());
         transport = new HttpTransport(HttpTransportConfig.of(List.of(cluster.address()), tls));
         admin = new ApiClient(transport);
-        caHash = JoinTokens.caHash(cluster.ca());
-        token = JoinTokens.create(admin, Optional.empty());
+        caHash = ClusterTokens.caHash(cluster.ca());
+        token = createToken(Optional.empty());
     }
 
     @AfterAll
     static void stop() {
         transport.close();
         cluster.close();
+    }
+
+    private static BootstrapToken createToken(Optional<Instant> expiration) throws Exception {
+        return tokens().create(false, expiration).bootstrap();
+    }
+
+    private static ClusterTokens tokens() {
+        return new ClusterTokens(admin, cluster.ca().getParent());
     }
 
     private AgentConfig config(String name, TokenSource source, URI... servers) {
@@ -317,7 +333,7 @@ final class AgentIT {
 
     @Test
     void expiredTokenIsRejected() throws Exception {
-        var expired = JoinTokens.create(admin, Optional.of(Instant.EPOCH));
+        var expired = createToken(Optional.of(Instant.EPOCH));
         new CommandRun()
                 .assertSaid(
                         78,
@@ -327,7 +343,7 @@ final class AgentIT {
 
     @Test
     void tokenOfAnotherGroupMayNotJoin() throws Exception {
-        var other = JoinTokens.create(admin, Optional.empty());
+        var other = createToken(Optional.empty());
         admin.resource(Secret.class)
                 .patch(
                         new ObjectKey("kube-system", "bootstrap-token-" + other.id()),
@@ -380,6 +396,7 @@ final class AgentIT {
     @Test
     void runningAgentRotatesItsCertificateWithoutAToken() throws Exception {
         join("rotated").close();
+        register("rotated");
         var first = storedCertificate();
         try (var server = new TcpForwarder(cluster.address());
                 var standby = handshakeOnlyServer("server-1-apiserver")) {
@@ -402,6 +419,7 @@ final class AgentIT {
     @Test
     void expiredCertificateIsReplacedWithTheToken() throws Exception {
         join("expired").close();
+        register("expired");
         var first = storedCertificate();
         var failure =
                 assertThrows(
@@ -412,6 +430,136 @@ final class AgentIT {
                 open(config("expired", () -> Optional.of(token), cluster.address()), 400)) {
             assertEquals("system:node:expired", whoAmI(agent).path("username").asString());
             assertNotEquals(first, storedCertificate());
+        }
+    }
+
+    /** Creates the Node as an agent's kubelet does, and waits until the claim is bound to it. */
+    private static void register(String name) throws InterruptedException {
+        var node =
+                new NodeBuilder()
+                        .withNewMetadata()
+                        .withName(name)
+                        .endMetadata()
+                        .withNewStatus()
+                        .withNewNodeInfo()
+                        .withKubeletVersion("v1.36.2+trireme")
+                        .endNodeInfo()
+                        .endStatus();
+        String uid = admin.resource(Node.class).create(node.build()).getMetadata().getUid();
+        await().atMost(LIMIT)
+                .until(
+                        () ->
+                                admin.resource(ConfigMap.class)
+                                        .findCached("kube-system", name + ".node-claim")
+                                        .filter(claim -> claim.getData().containsValue(uid))
+                                        .isPresent());
+    }
+
+    private static void deleteNode(String name) throws InterruptedException {
+        admin.resource(Node.class).delete("", name, DeleteOptions.DEFAULT);
+    }
+
+    /** A client with the certificate that the agent has stored now. */
+    private JoinClient asNode(String name) throws IOException {
+        return new JoinClient(
+                List.of(cluster.address()), new AgentAccess(data, name).findTls().orElseThrow());
+    }
+
+    private static void awaitRevoked(JoinClient node) {
+        await().atMost(LIMIT).ignoreException(ApiClientException.class).until(node::isRevoked);
+    }
+
+    private Path certificateFile() {
+        return data.resolve("agent/kubelet-client.pem");
+    }
+
+    private static void assertNameInUse(String name, Executable join) {
+        String message = assertThrows(AgentConfigException.class, join).getMessage();
+        assertTrue(message.startsWith("node " + name + " exists"), message);
+        assertTrue(message.contains("kubectl delete node " + name), message);
+    }
+
+    @Test
+    void nameIsTakenUntilItsNodeIsDeletedWhichRevokesTheCertificate() throws Exception {
+        join("taken").close();
+        register("taken");
+        byte[] old = Files.readAllBytes(certificateFile());
+        try (var first = asNode("taken")) {
+            Files.delete(certificateFile());
+            assertNameInUse("taken", () -> join("taken"));
+            assertFalse(first.isRevoked());
+
+            deleteNode("taken");
+            awaitRevoked(first);
+            first.deleteOwnNode();
+            join("taken").close();
+            register("taken");
+            try (var second = asNode("taken")) {
+                assertFalse(second.isRevoked());
+            }
+            assertTrue(first.isRevoked());
+        }
+        // The first machine returns after its certificate has expired.
+        Files.write(certificateFile(), old);
+        assertNameInUse(
+                "taken",
+                () -> open(config("taken", () -> Optional.of(token), cluster.address()), 400));
+    }
+
+    @Test
+    void interruptedJoinIsRepeatedAndOnlyTheLastCertificateIsValid() throws Exception {
+        join("interrupted").close();
+        try (var first = asNode("interrupted")) {
+            Files.delete(certificateFile());
+            try (var agent = join("interrupted")) {
+                awaitRevoked(first);
+                assertEquals("system:node:interrupted", whoAmI(agent).path("username").asString());
+            }
+        }
+    }
+
+    @Test
+    void tokenForANodeJoinsBesideItsKubeletButAsNoOtherNode() throws Exception {
+        join("a.shared").close();
+        register("a.shared");
+        register("b.shared");
+        var named = tokens().create(false, Optional.empty(), Optional.of("a.shared")).bootstrap();
+        try (var kubelet = asNode("a.shared")) {
+            Files.delete(certificateFile());
+            assertNameInUse(
+                    "b.shared",
+                    () -> open(config("b.shared", () -> Optional.of(named), cluster.address()), 0));
+            open(config("a.shared", () -> Optional.of(named), cluster.address()), 0).close();
+            assertFalse(kubelet.isRevoked());
+        }
+    }
+
+    @Test
+    void nodeThatJoinedWithoutAClaimWorksUntilItIsDeleted() throws Exception {
+        var files =
+                ClusterPki.openOrCreate(cluster.ca().getParent(), Instant.now()).issueNode("older");
+        try (var node =
+                new JoinClient(
+                        List.of(cluster.address()),
+                        TlsContexts.mutual(files.ca(), files.certificate(), files.key()))) {
+            register("older");
+            assertFalse(node.isRevoked());
+            deleteNode("older");
+            awaitRevoked(node);
+        }
+    }
+
+    @Test
+    void runningAgentWithAValidTokenJoinsAgainAfterItsNodeIsDeleted() throws Exception {
+        try (var agent = join("deleted")) {
+            register("deleted");
+            var first = storedCertificate();
+            deleteNode("deleted");
+            await().atMost(LIMIT)
+                    .until(
+                            () ->
+                                    whoAmI(agent).has("username")
+                                            && !storedCertificate().equals(first));
         }
     }
 

@@ -17,7 +17,6 @@ import io.trireme.api.pem.Pem;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.tls.TlsContexts;
-import io.trireme.deploy.cluster.JoinTokens;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
@@ -74,7 +73,7 @@ final class JoinProtocolIT {
                 new JoinClient(
                         urls,
                         AgentAccess.pinnedTls(
-                                urls.getFirst(), JoinTokens.caHash(config.clientCa())));
+                                urls.getFirst(), ClusterTokens.caHash(config.clientCa())));
     }
 
     @AfterAll
@@ -207,6 +206,11 @@ final class JoinProtocolIT {
                                         409,
                                         "has a node taken at 192.0.2.99",
                                         () -> stranger.check(token, machine("taken", ""))));
+        var reinstalled = new JoinApi.Machine("taken", "192.0.2.99", false, "");
+        assertRejected(409, "token create --node taken", () -> stranger.check(token, reinstalled));
+        assertFalse(
+                stranger.check(create("--worker", "--node=taken"), reinstalled)
+                        .allowedDestination());
         assertFalse(stranger.check(token, machine("free", "")).allowedDestination());
     }
 

@@ -5,6 +5,7 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HeaderText;
 import io.trireme.apiserver.User;
+import io.trireme.apiserver.authorization.NodeIdentity;
 import io.trireme.serving.ClientCertificates;
 
 import java.time.InstantSource;
@@ -20,17 +21,26 @@ final class Authentication {
             new ApiStatus(401, "Unauthorized", "Unauthorized", Optional.empty());
 
     private final ClientCertificates certificates;
+    private final NodeRevocation revocation;
     private final BearerTokens tokens;
     private final InstantSource clock;
 
-    Authentication(ClientCertificates certificates, BearerTokens tokens, InstantSource clock) {
+    Authentication(
+            ClientCertificates certificates,
+            NodeRevocation revocation,
+            BearerTokens tokens,
+            InstantSource clock) {
         this.certificates = certificates;
+        this.revocation = revocation;
         this.tokens = tokens;
         this.clock = clock;
     }
 
     User authenticate(ApiRequest request) throws InterruptedException {
         var user = certificates.find(request, clock.instant());
+        user.flatMap(NodeIdentity::findName)
+                .ifPresent(
+                        node -> revocation.check(node, request.clientCertificate().orElseThrow()));
         var token = bearerToken(request);
         if (user.isEmpty() && token.isPresent()) {
             user = tokens.find(token.get());

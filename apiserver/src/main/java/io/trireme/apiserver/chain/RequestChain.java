@@ -63,6 +63,7 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
      */
     public record Parts(
             ClientCertificates certificates,
+            NodeRevocation revocation,
             BearerTokens tokens,
             Authorizer authorizer,
             RequestLimits limits,
@@ -82,7 +83,8 @@ public final class RequestChain implements RequestHandler, AutoCloseable {
     public RequestChain(Parts parts, Auditor auditor) {
         this.auditor = auditor;
         this.authentication =
-                new Authentication(parts.certificates(), parts.tokens(), parts.clock());
+                new Authentication(
+                        parts.certificates(), parts.revocation(), parts.tokens(), parts.clock());
         this.impersonation = new Impersonation(parts.authorizer());
         this.flowControl =
                 new FlowControl(

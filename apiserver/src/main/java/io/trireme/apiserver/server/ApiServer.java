@@ -12,6 +12,7 @@ import io.trireme.apiserver.User;
 import io.trireme.apiserver.audit.Auditor;
 import io.trireme.apiserver.authentication.ExternalAuthentication;
 import io.trireme.apiserver.chain.BearerTokens;
+import io.trireme.apiserver.chain.NodeRevocation;
 import io.trireme.apiserver.chain.RequestChain;
 import io.trireme.apiserver.chain.TokenFile;
 import io.trireme.apiserver.flowcontrol.FlowConfig;
@@ -114,6 +115,7 @@ public final class ApiServer implements AutoCloseable {
                 new RequestChain(
                         new RequestChain.Parts(
                                 certificates(config),
+                                new NodeRevocation(parts.objects()),
                                 tokens,
                                 authorizer,
                                 config.limits(),

@@ -13,6 +13,7 @@ import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.audit.Auditor;
 import io.trireme.apiserver.chain.BearerTokens;
+import io.trireme.apiserver.chain.NodeRevocation;
 import io.trireme.apiserver.chain.RequestChain;
 import io.trireme.apiserver.chain.RequestLimits;
 import io.trireme.apiserver.chain.TokenFile;
@@ -132,6 +133,7 @@ public final class TestRegistry implements AutoCloseable {
         return new RequestChain(
                 new RequestChain.Parts(
                         new ClientCertificates(List.of()),
+                        new NodeRevocation(api.reader()),
                         tokens,
                         api.authorizer(),
                         RequestLimits.DEFAULT,

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
+import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
@@ -27,9 +28,14 @@ public final class ApprovalLoop {
     private final ResourceClient<CertificateSigningRequest> requests;
 
     private final ServingApproval serving;
+    private final String casPem;
 
     private ApprovalLoop(
-            Informer<CertificateSigningRequest> cache, ServingApproval serving, LeaderTerm term) {
+            Informer<CertificateSigningRequest> cache,
+            ServingApproval serving,
+            String casPem,
+            LeaderTerm term) {
+        this.casPem = casPem;
         this.serving = serving;
         this.cache = cache;
         this.term = term;
@@ -45,6 +51,7 @@ public final class ApprovalLoop {
             Informer<CertificateSigningRequest> cache,
             Informer<Service> services,
             Optional<CertificateSigner> signer,
+            String casPem,
             int workers,
             MetricRegistry metrics) {
         var serving =
@@ -54,7 +61,10 @@ public final class ApprovalLoop {
         WorkQueue<ObjectKey> queue = QueueLoop.queue(NAME, metrics);
         cache.addHandler(Handlers.each(request -> queue.add(ObjectKey.of(request))));
         return QueueLoop.of(
-                NAME, workers, queue, term -> new ApprovalLoop(cache, serving, term)::reconcile);
+                NAME,
+                workers,
+                queue,
+                term -> new ApprovalLoop(cache, serving, casPem, term)::reconcile);
     }
 
     private Optional<Duration> reconcile(ObjectKey key) throws InterruptedException {
@@ -70,12 +80,32 @@ public final class ApprovalLoop {
         for (ApprovalPlan plan : plans) {
             if (AccessReview.allows(term.client(), request.getSpec(), plan.subresource())) {
                 CertificateSigningRequest _ =
-                        requests.updateSubresource(plan.approve(request), "approval");
+                        requests.updateSubresource(decide(request, plan), "approval");
                 return Optional.empty();
             }
         }
         return plans.isEmpty()
                 ? Optional.empty()
                 : Optional.of(ApprovalPlan.pause(request, term.clock().instant()));
+    }
+
+    /**
+     * Denies a request for a name in use: if it waited, it would get the name once that is free.
+     */
+    private CertificateSigningRequest decide(CertificateSigningRequest request, ApprovalPlan plan)
+            throws InterruptedException {
+        Optional<NodeClientRequest> asked = NodeClientRequest.find(request, casPem);
+        Optional<String> objection =
+                asked.isEmpty()
+                        ? Optional.empty()
+                        : StoredClaim.read(term, asked.get().node())
+                                .plan()
+                                .findObjection(asked.get());
+        return objection
+                .map(
+                        why ->
+                                RequestStates.with(
+                                        request, RequestStates.DENIED, NodeClaim.NAME_IN_USE, why))
+                .orElseGet(() -> plan.approve(request));
     }
 }

@@ -15,7 +15,8 @@ import java.util.List;
  * @param message of the condition
  */
 record ApprovalPlan(String subresource, String message) {
-    private static final String KUBELET_SIGNER = "kubernetes.io/kube-apiserver-client-kubelet";
+    static final String AUTO_APPROVED = "AutoApproved";
+    static final String KUBELET_SIGNER = "kubernetes.io/kube-apiserver-client-kubelet";
 
     private static final ApprovalPlan SELF_NODE_CLIENT =
             new ApprovalPlan(
@@ -47,7 +48,7 @@ record ApprovalPlan(String subresource, String message) {
     }
 
     CertificateSigningRequest approve(CertificateSigningRequest request) {
-        return RequestStates.with(request, RequestStates.APPROVED, "AutoApproved", message);
+        return RequestStates.with(request, RequestStates.APPROVED, AUTO_APPROVED, message);
     }
 
     /**

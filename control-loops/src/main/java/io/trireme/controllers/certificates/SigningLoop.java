@@ -6,6 +6,7 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestBuilder;
+import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
@@ -40,6 +41,7 @@ public final class SigningLoop {
     private final Informer<CertificateSigningRequest> cache;
     private final Optional<CertificateSigner> signer;
     private final String server;
+    private final String casPem;
     private final LeaderTerm term;
     private final ResourceClient<CertificateSigningRequest> requests;
 
@@ -47,7 +49,9 @@ public final class SigningLoop {
             Informer<CertificateSigningRequest> cache,
             Optional<CertificateSigner> signer,
             String server,
+            String casPem,
             LeaderTerm term) {
+        this.casPem = casPem;
         this.server = server;
         this.cache = cache;
         this.signer = signer;
@@ -60,6 +64,7 @@ public final class SigningLoop {
             Informer<CertificateSigningRequest> cache,
             Optional<CertificateSigner> signer,
             String server,
+            String casPem,
             int workers,
             MetricRegistry metrics) {
         WorkQueue<ObjectKey> queue = QueueLoop.queue(NAME, metrics);
@@ -68,7 +73,7 @@ public final class SigningLoop {
                 NAME,
                 workers,
                 queue,
-                term -> new SigningLoop(cache, signer, server, term)::reconcile);
+                term -> new SigningLoop(cache, signer, server, casPem, term)::reconcile);
     }
 
     private Optional<Duration> reconcile(ObjectKey key) throws InterruptedException {
@@ -90,19 +95,56 @@ public final class SigningLoop {
             CertificateSigningRequest request = cached.get();
             switch (SigningPlan.of(request, signer.get().validUntil(), now)) {
                 case SigningPlan.Leave() -> {}
-                case SigningPlan.Refuse(var message) -> {
-                    CertificateSigningRequest _ =
-                            requests.updateStatus(
-                                    RequestStates.with(
-                                            request,
-                                            RequestStates.FAILED,
-                                            "SignerValidationFailure",
-                                            message));
+                case SigningPlan.Refuse(var message) ->
+                        fail(request, "SignerValidationFailure", message);
+                case SigningPlan.Sign(var terms) -> {
+                    Optional<NodeClientRequest> node = NodeClientRequest.find(request, casPem);
+                    if (node.isPresent()) {
+                        return signForNode(request, node.get(), terms);
+                    }
+                    sign(request, terms);
                 }
-                case SigningPlan.Sign(var terms) -> sign(request, terms);
             }
         }
         return Optional.empty();
+    }
+
+    /** Records the certificate in the node's claim first, so that it cannot escape revocation. */
+    private Optional<Duration> signForNode(
+            CertificateSigningRequest request, NodeClientRequest asked, CertificateTerms terms)
+            throws InterruptedException {
+        var claim = StoredClaim.read(term, asked.node());
+        // The name may have been taken since the approval. An operator's approval stands.
+        boolean automatic =
+                RequestStates.condition(request, RequestStates.APPROVED)
+                        .filter(approval -> ApprovalPlan.AUTO_APPROVED.equals(approval.getReason()))
+                        .isPresent();
+        Optional<String> objection = claim.plan().findObjection(asked);
+        if (automatic && objection.isPresent()) {
+            fail(request, NodeClaim.NAME_IN_USE, objection.get());
+            return Optional.empty();
+        }
+        NodeClaim next = claim.plan().afterSigning(asked);
+        if (next.lastIssued().isAfter(term.clock().instant())) {
+            term.events()
+                    .warning(
+                            request,
+                            "ClaimInFuture",
+                            "ConfigMap "
+                                    + StoredClaim.key(asked.node())
+                                    + " has a time in the future; check the servers' clocks, then delete it");
+            return Optional.of(SigningPlan.BACKDATE);
+        }
+        claim.write(term, next);
+        sign(request, new CertificateTerms(next.lastIssued(), terms.notAfter(), terms.usages()));
+        return Optional.empty();
+    }
+
+    private void fail(CertificateSigningRequest request, String reason, String message)
+            throws InterruptedException {
+        CertificateSigningRequest _ =
+                requests.updateStatus(
+                        RequestStates.with(request, RequestStates.FAILED, reason, message));
     }
 
     /** Returns the time until the next report. */

@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.api.names.Names;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
@@ -112,6 +113,13 @@ public final class TokenCommand {
         private boolean kubelet;
 
         @Option(
+                names = "--node",
+                paramLabel = "NAME",
+                description =
+                        "also let the token take over this existing node, as for a reinstalled machine; the join revokes the node's old certificates")
+        private Optional<String> node = Optional.empty();
+
+        @Option(
                 names = "--ttl",
                 paramLabel = "DURATION",
                 description =
@@ -130,6 +138,11 @@ public final class TokenCommand {
                 throw new ParameterException(
                         spec.commandLine(), "pass only one of --server, --worker and --kubelet");
             }
+            if (node.isPresent() && !Names.dns1123Subdomain(node.get()).isEmpty()) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "--node must be a node's name, as `kubectl get nodes` shows it");
+            }
             Optional<Instant> expiration =
                     Lifetime.parse(spec, ttl).map(InstantSource.system().instant()::plus);
             Report report =
@@ -140,7 +153,7 @@ public final class TokenCommand {
                                         admin, endpoint.advertised().getFirst(), endpoint.ca());
                                 JoinToken token =
                                         new ClusterTokens(admin, endpoint.pkiDir())
-                                                .create(server, expiration);
+                                                .create(server, expiration, node);
                                 return new Report(
                                         token.bootstrap().id(),
                                         token.text(),

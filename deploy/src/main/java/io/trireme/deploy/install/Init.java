@@ -7,7 +7,6 @@ import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.ClusterTokens;
 import io.trireme.deploy.join.JoinObjects;
-import io.trireme.deploy.join.JoinToken;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.node.agent.CaHash;
 
@@ -76,16 +75,9 @@ public final class Init {
             var tokens = new ClusterTokens(admin.api(), server.pkiDir());
             Optional<Instant> expiration = tokenLifetime.map(machine.now()::plus);
             if (spec.agent()) {
-                JoinToken own =
-                        waiter.get(
-                                "a token",
-                                () ->
-                                        tokens.create(
-                                                false,
-                                                Optional.of(
-                                                        machine.now().plus(Duration.ofHours(1)))));
-                machine.startNode(agent(server, own.caHash()).orElseThrow(), own.bootstrap());
-                waiter.until("a token's deletion", () -> tokens.revoke(own.bootstrap().id()));
+                machine.startServersNode(
+                        agent(server, ClusterTokens.caHash(server.clientCa())).orElseThrow(),
+                        spec.name());
             }
             return new JoinCommands(
                     waiter.get("a token", () -> tokens.create(true, expiration))

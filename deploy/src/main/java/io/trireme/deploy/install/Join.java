@@ -63,10 +63,11 @@ public final class Join {
                             if (spec.server()) {
                                 joinServer(setup);
                             }
-                            if (spec.agent()) {
-                                machine.startNode(
-                                        agent(machine.findServer()).orElseThrow(),
-                                        token.bootstrap());
+                            Optional<AgentEnv> agent = agent(machine.findServer());
+                            if (agent.isPresent() && spec.server()) {
+                                machine.startServersNode(agent.get(), spec.name());
+                            } else if (agent.isPresent()) {
+                                machine.startNode(agent.get(), token.bootstrap());
                             }
                             return true;
                         },

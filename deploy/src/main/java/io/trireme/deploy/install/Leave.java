@@ -274,7 +274,7 @@ public final class Leave {
     }
 
     private void planNode(Optional<NodeRemoval> found) throws InterruptedException {
-        if (found.isEmpty()) {
+        if (found.isEmpty() || found.get().isRevoked()) {
             return;
         }
         NodeRemoval node = found.get();

@@ -5,11 +5,14 @@ import com.sun.security.auth.module.UnixSystem;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.trireme.api.names.IpRange;
+import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.client.ApiClient;
+import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.ClusterTokens;
 import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.join.KubeconfigText;
 import io.trireme.deploy.pki.ClusterPki;
@@ -257,6 +260,22 @@ public final class Machine implements AutoCloseable {
                 List.of(JoinClient.url(server.apiBind().reachedHere())), server.pkiDir());
     }
 
+    /**
+     * Starts a server's node with a token for its name, because after a restore its Node exists.
+     */
+    void startServersNode(AgentEnv env, String name) throws IOException, InterruptedException {
+        ServerConfig server = findServer().orElseThrow();
+        try (var admin = adminOf(server)) {
+            var tokens = new ClusterTokens(admin.api(), server.pkiDir());
+            var expiration = Optional.of(now().plus(Duration.ofHours(1)));
+            BootstrapToken token =
+                    waiter.get("a token", () -> tokens.create(false, expiration, Optional.of(name)))
+                            .bootstrap();
+            startNode(env, token);
+            waiter.until("a token's deletion", () -> tokens.revoke(token.id()));
+        }
+    }
+
     /** Starts the agent, and waits until its node is Ready and can serve logs. */
     void startNode(AgentEnv env, BootstrapToken token) throws IOException, InterruptedException {
         MachineFiles.write(files.agentToken(), token.text() + "\n");
@@ -266,17 +285,13 @@ public final class Machine implements AutoCloseable {
         start(Service.AGENT);
         AgentConfig agent = findAgent().orElseThrow();
         var access = new AgentAccess(agent.dataDirectory(), agent.nodeName());
-        var tls =
-                waiter.get(
-                        "the node's certificate",
-                        () ->
-                                access.findTls()
-                                        .orElseThrow(
-                                                () ->
-                                                        new Waiter.NotYetException(
-                                                                "the agent has not joined")));
-        try (var node = new JoinClient(serversOf(agent), tls)) {
-            waiter.until("the node", () -> requireNode(node.api(), agent, access));
+        try {
+            awaitNode(agent, access);
+        } catch (ApiClientException e) {
+            if (!NodeClaim.isRevocation(e.status())) {
+                throw e;
+            }
+            rejoin(agent, access);
         }
         Optional<ServerConfig> server = findServer();
         if (server.isPresent() && agent.runs(AgentConfig.Part.KUBELET)) {
@@ -293,6 +308,40 @@ public final class Machine implements AutoCloseable {
                         + (needsOtherNetwork(agent)
                                 ? " has joined, and becomes Ready once it has a CNI plugin."
                                 : " is Ready."));
+    }
+
+    private void awaitNode(AgentConfig agent, AgentAccess access)
+            throws IOException, InterruptedException {
+        var tls =
+                waiter.get(
+                        "the node's certificate",
+                        () ->
+                                access.findTls()
+                                        .orElseThrow(
+                                                () ->
+                                                        new Waiter.NotYetException(
+                                                                "the agent has not joined")));
+        try (var node = new JoinClient(serversOf(agent), tls)) {
+            waiter.until("the node", () -> requireNode(node.api(), agent, access));
+        }
+    }
+
+    /**
+     * Restarts the agent without its certificate, so that it joins at once or exits with the cause.
+     */
+    private void rejoin(AgentConfig agent, AgentAccess access)
+            throws IOException, InterruptedException {
+        report("The node's certificate was revoked; joining again.");
+        services.remove(Service.AGENT);
+        try (var node = new JoinClient(serversOf(agent), access.findTls().orElseThrow())) {
+            // The agent may just have used the token by itself.
+            if (node.isRevoked()) {
+                access.deleteClientCertificate();
+            }
+        } finally {
+            start(Service.AGENT);
+        }
+        awaitNode(agent, access);
     }
 
     /** Cloud controller managers select this label. A node may not set it on itself. */

@@ -46,6 +46,11 @@ final class NodeRemoval implements AutoCloseable {
         return name;
     }
 
+    /** Whether the Node was deleted, or belongs to another machine by now. */
+    boolean isRevoked() throws InterruptedException {
+        return client.isRevoked();
+    }
+
     /** The pods that a drain evicts: all but finished, DaemonSet and mirror pods. */
     List<Pod> podsToEvict() throws InterruptedException {
         return client

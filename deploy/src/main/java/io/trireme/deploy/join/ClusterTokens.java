@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.trireme.api.names.NodeAgentNames;
+import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.api.pem.Pem;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
@@ -58,6 +59,16 @@ public final class ClusterTokens {
      */
     public JoinToken create(boolean server, Optional<Instant> expiration)
             throws IOException, InterruptedException {
+        return create(server, expiration, Optional.empty());
+    }
+
+    /**
+     * As above.
+     *
+     * @param node a name that the token may take over although its Node exists
+     */
+    public JoinToken create(boolean server, Optional<Instant> expiration, Optional<String> node)
+            throws IOException, InterruptedException {
         Optional<JoinProof> proof = server ? Optional.of(JoinProof.of(pkiDir)) : Optional.empty();
         var token = BootstrapToken.generate(new SecureRandom());
         String end =
@@ -77,13 +88,24 @@ public final class ClusterTokens {
                         .addToStringData("token-secret", token.secret())
                         .addToStringData("usage-bootstrap-authentication", "true")
                         .addToStringData("usage-bootstrap-signing", "true")
-                        .addToStringData("auth-extra-groups", NodeAgentNames.BOOTSTRAP_GROUP);
+                        .addToStringData(
+                                "auth-extra-groups",
+                                NodeAgentNames.BOOTSTRAP_GROUP
+                                        + node.map(name -> "," + NodeClaim.tokenGroup(name))
+                                                .orElse(""));
         if (!end.isEmpty()) {
             secret.addToStringData("expiration", end);
         }
         String uid = admin.resource(Secret.class).create(secret.build()).getMetadata().getUid();
-        var ca = Pem.certificates(Files.readAllBytes(pkiDir.resolve("ca.crt"))).getFirst();
-        return new JoinToken(token, CaHash.of(ca), proof.map(key -> key.ofServerToken(uid, end)));
+        return new JoinToken(
+                token,
+                caHash(pkiDir.resolve("ca.crt")),
+                proof.map(key -> key.ofServerToken(uid, end)));
+    }
+
+    /** The hash of the first certificate in a PEM file. */
+    public static CaHash caHash(Path ca) throws IOException {
+        return CaHash.of(Pem.certificates(Files.readAllBytes(ca)).getFirst());
     }
 
     public List<Listed> list() throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.trireme.deploy.join;
 
+import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
@@ -87,8 +88,28 @@ public final class JoinClient implements AutoCloseable {
         send(post(JoinApi.REMOVE, member));
     }
 
+    /** Also succeeds with a revoked certificate, which an earlier attempt may have caused. */
     public void deleteOwnNode() throws InterruptedException {
-        send(post(JoinApi.DELETE_NODE, Map.of()));
+        try {
+            send(post(JoinApi.DELETE_NODE, Map.of()));
+        } catch (ApiClientException e) {
+            if (!NodeClaim.isRevocation(e.status())) {
+                throw e;
+            }
+        }
+    }
+
+    /** Whether this client has a node's certificate that the cluster has revoked. */
+    public boolean isRevoked() throws InterruptedException {
+        try {
+            send(ApiCall.get("/version"));
+            return false;
+        } catch (ApiClientException e) {
+            if (!NodeClaim.isRevocation(e.status())) {
+                throw e;
+            }
+            return true;
+        }
     }
 
     public void requireReady() throws InterruptedException {

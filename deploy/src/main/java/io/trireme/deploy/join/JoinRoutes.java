@@ -3,6 +3,7 @@ package io.trireme.deploy.join;
 import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.api.GroupResource;
 import io.trireme.api.names.IpAddress;
+import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.api.pem.Pem;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
@@ -99,7 +100,7 @@ public final class JoinRoutes {
 
     private Object respond(ApiRequest request, User user) throws IOException, InterruptedException {
         return switch (request.path()) {
-            case JoinApi.CHECK -> check(body(request, Machine.class));
+            case JoinApi.CHECK -> check(body(request, Machine.class), user);
             case JoinApi.SETUP -> setup(body(request, Machine.class), user);
             case JoinApi.ADD -> steps.add(provenMember(request));
             case JoinApi.PROMOTE -> steps.promote(provenMember(request));
@@ -109,7 +110,7 @@ public final class JoinRoutes {
         };
     }
 
-    private Checked check(Machine machine) {
+    private Checked check(Machine machine, User user) {
         IpAddress address =
                 IpAddress.findStrict(machine.address())
                         .orElseThrow(() -> badRequest("address is not an IP address"));
@@ -119,10 +120,17 @@ public final class JoinRoutes {
                         .filter(one -> one.path("type").asString("").equals("InternalIP"))
                         .map(one -> one.path("address").asString(""))
                         .toList();
-        if (!taken.isEmpty() && !taken.contains(address.canonical())) {
+        // This only reports early; the CSR's approval decides. A server creates its own token.
+        boolean mayTakeOver =
+                user.in(NodeClaim.tokenGroup(machine.name()))
+                        || (!machine.proof().isEmpty() && taken.contains(address.canonical()));
+        if (!taken.isEmpty() && !mayTakeOver) {
             throw conflict(
-                    "the cluster has a node %s at %s; choose another name with --name, or run `kubectl delete node %s` if that machine is gone"
-                            .formatted(machine.name(), taken.getFirst(), machine.name()));
+                    "the cluster has a node %s at %s; %s"
+                            .formatted(
+                                    machine.name(),
+                                    taken.getFirst(),
+                                    NodeClaim.remedies(machine.name())));
         }
         return new Checked(
                 clock.millis(),

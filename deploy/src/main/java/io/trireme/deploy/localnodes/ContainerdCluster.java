@@ -12,10 +12,10 @@ import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.deploy.cluster.AddressPlan;
 import io.trireme.deploy.cluster.ClusterProcesses;
-import io.trireme.deploy.cluster.JoinTokens;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.join.ClusterTokens;
 import io.trireme.deploy.localnodes.ProcessStarter.Placement;
 
 import java.io.IOException;
@@ -128,7 +128,9 @@ public final class ContainerdCluster {
                 List.of(cluster.launcher().toString(), RELAY, "--dir=" + cluster.folder()));
     }
 
-    /** Starts the agents that do not run, with a new bootstrap token. The API must be ready. */
+    /**
+     * Starts the agents that do not run, each with a new bootstrap token. The API must be ready.
+     */
     public void startAgents(SSLContext adminTls, InstantSource clock)
             throws IOException, InterruptedException {
         var stopped = new ArrayList<LocalNode>();
@@ -138,15 +140,15 @@ public final class ContainerdCluster {
             }
         }
         if (!stopped.isEmpty()) {
-            String token = createToken(adminTls, clock);
-            String caHash = JoinTokens.caHash(cluster.admin().ca()).toString();
+            String caHash = ClusterTokens.caHash(cluster.admin().ca()).toString();
             for (LocalNode node : stopped) {
-                node.startAgent(token, caHash);
+                node.startAgent(createToken(node, adminTls, clock), caHash);
             }
         }
     }
 
-    private String createToken(SSLContext adminTls, InstantSource clock)
+    /** After a restore the Node exists, and its agent has no certificate. */
+    private String createToken(LocalNode node, SSLContext adminTls, InstantSource clock)
             throws IOException, InterruptedException {
         var servers =
                 cluster.layout().servers().stream()
@@ -154,7 +156,10 @@ public final class ContainerdCluster {
                         .toList();
         try (var transport = new HttpTransport(HttpTransportConfig.of(servers, adminTls))) {
             var expiration = Optional.of(clock.instant().plus(TOKEN_LIFETIME));
-            return JoinTokens.create(new ApiClient(transport), expiration).text();
+            return new ClusterTokens(new ApiClient(transport), cluster.admin().ca().getParent())
+                    .create(false, expiration, Optional.of(node.name()))
+                    .bootstrap()
+                    .text();
         } catch (ApiUnreachableException | ApiClientException e) {
             throw new IOException("cannot create a bootstrap token: " + e.getMessage(), e);
         }

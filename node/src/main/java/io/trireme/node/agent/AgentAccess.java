@@ -16,7 +16,7 @@ public final class AgentAccess {
     private final Path state;
     private final String nodeName;
 
-    /** Only reads the data directory, so the agent may be running. */
+    /** Takes no lock on the data directory, so the agent may be running. */
     public AgentAccess(Path dataDirectory, String nodeName) {
         this.state = dataDirectory.resolve("agent");
         this.nodeName = nodeName;
@@ -48,6 +48,11 @@ public final class AgentAccess {
         return Files.exists(file)
                 ? Optional.of(mutualTls(state.resolve("ca.crt"), file, file))
                 : Optional.empty();
+    }
+
+    /** Makes the agent, which must be stopped, join with a token at its next start. */
+    public void deleteClientCertificate() throws IOException {
+        Files.delete(state.resolve(NodeCertificate.client(nodeName).fileName()));
     }
 
     public boolean hasServingCertificate() {

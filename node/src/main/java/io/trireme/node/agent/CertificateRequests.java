@@ -2,6 +2,7 @@ package io.trireme.node.agent;
 
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestCondition;
+import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.api.pem.Pem;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
@@ -17,7 +18,10 @@ import java.security.KeyPair;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The client side of the CertificateSigningRequest API. */
@@ -39,9 +43,26 @@ final class CertificateRequests {
      */
     static Credential obtain(ApiClient client, NodeCertificate wanted, Deadline deadline)
             throws IOException, InterruptedException {
+        return obtain(client, wanted, deadline, _ -> Map.of());
+    }
+
+    /**
+     * As above, with annotations that depend on {@code spec.request}.
+     *
+     * @throws AgentConfigException if the node's name belongs to another machine
+     */
+    static Credential obtain(
+            ApiClient client,
+            NodeCertificate wanted,
+            Deadline deadline,
+            Function<String, Map<String, String>> annotations)
+            throws IOException, InterruptedException {
         var requests = client.resource(CertificateSigningRequest.class);
         KeyPair key = NodeCertificate.generateKey();
         var request = wanted.request(key);
+        var all = new TreeMap<>(request.getMetadata().getAnnotations());
+        all.putAll(annotations.apply(request.getSpec().getRequest()));
+        request.getMetadata().setAnnotations(all);
         String name = request.getMetadata().getName();
         Retries.until(deadline, "request a certificate", () -> create(requests, request));
         var backoff = new Backoff(POLL_MIN, POLL_MAX);
@@ -86,6 +107,10 @@ final class CertificateRequests {
         String name = "CSR " + request.getMetadata().getName();
         var failure = findCondition(request, "Denied").or(() -> findCondition(request, "Failed"));
         if (failure.isPresent()) {
+            if (NodeClaim.NAME_IN_USE.equals(failure.get().getReason())) {
+                throw new AgentConfigException(failure.get().getMessage());
+            }
+
             throw new IOException(
                     name + " is " + failure.get().getType() + ": " + failure.get().getMessage());
         }

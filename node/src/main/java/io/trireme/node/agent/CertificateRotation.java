@@ -3,6 +3,7 @@ package io.trireme.node.agent;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.retry.Backoff;
 import io.trireme.client.retry.RestartingThread;
+import io.trireme.node.task.Wakeup;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,8 @@ final class CertificateRotation implements AutoCloseable {
     private final DataDirectory directory;
     private final InstantSource clock;
     private final RandomGenerator random;
+    private final Wakeup wakeup = new Wakeup();
+    private volatile Optional<Credential> revoked = Optional.empty();
     private Optional<RestartingThread> thread = Optional.empty();
 
     CertificateRotation(
@@ -60,13 +63,25 @@ final class CertificateRotation implements AutoCloseable {
                                 () -> run(initial, issuer, user)));
     }
 
+    /** Records the servers' last response to a certificate. A revoked one is replaced at once. */
+    void setRevoked(Credential credential, boolean isRevoked) {
+        revoked = isRevoked ? Optional.of(credential) : Optional.empty();
+        if (isRevoked) {
+            wakeup.signal();
+        }
+    }
+
+    boolean isRevoked(Optional<Credential> credential) {
+        return credential.isPresent() && credential.equals(revoked);
+    }
+
     private void run(Optional<Credential> initial, Issuer issuer, Consumer<Credential> user)
             throws InterruptedException {
         Optional<Credential> current = initial;
         while (true) {
             Instant due = current.map(one -> one.rotationTime(random)).orElse(Instant.MIN);
-            while (clock.instant().isBefore(due)) {
-                Thread.sleep(CHECK_INTERVAL);
+            while (clock.instant().isBefore(due) && !isRevoked(current)) {
+                wakeup.await(CHECK_INTERVAL);
             }
             Credential next = renew(current, issuer);
             current = Optional.of(next);

@@ -2,6 +2,7 @@ package io.trireme.node.agent;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.api.pem.Pem;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiTransport;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -32,6 +34,7 @@ final class ClusterConnection implements AutoCloseable {
 
     private final JoinConfig config;
     private final NodeCertificate certificate;
+    private final boolean besideKubelet;
     private final DataDirectory directory;
     private final InstantSource clock;
     private final ApiServers servers;
@@ -46,6 +49,8 @@ final class ClusterConnection implements AutoCloseable {
         this.certificate = NodeCertificate.client(agent.nodeName());
         this.directory = directory;
         this.clock = clock;
+        this.besideKubelet = !agent.runs(AgentConfig.Part.KUBELET);
+        this.rotation = new CertificateRotation(certificate, directory, clock, random);
         this.servers = ApiServers.load(config.servers(), directory, random);
         var deadline = Deadline.in(config.timeout());
         Optional<Credential> stored = findStored();
@@ -53,11 +58,11 @@ final class ClusterConnection implements AutoCloseable {
         Optional<BootstrapToken> token =
                 isValid(stored) ? Optional.empty() : Optional.of(requireToken(stored));
         this.cas = requireCas(deadline);
-        Credential credential = token.isEmpty() ? stored.get() : join(token.get(), deadline);
+        Credential credential =
+                token.isEmpty() ? stored.get() : join(token.get(), stored, deadline);
         this.balancer =
                 ApiBalancer.open(
                         servers::candidates, connector(credential), ApiBalancer.Timing.DEFAULT);
-        this.rotation = new CertificateRotation(certificate, directory, clock, random);
         rotation.start(
                 Optional.of(credential), this::renew, next -> balancer.reconnect(connector(next)));
     }
@@ -103,13 +108,20 @@ final class ClusterConnection implements AutoCloseable {
     }
 
     private boolean isValid(Optional<Credential> credential) {
-        return credential.isPresent() && !credential.get().isExpired(clock.instant());
+        return credential.isPresent()
+                && !credential.get().isExpired(clock.instant())
+                && !rotation.isRevoked(credential);
     }
 
-    private BootstrapToken requireToken(Optional<Credential> expired) throws IOException {
+    private BootstrapToken requireToken(Optional<Credential> previous) throws IOException {
         String why =
-                expired.map(one -> "the node's client certificate expired at " + one.notAfter())
-                        .orElse("this node has not joined a cluster yet");
+                rotation.isRevoked(previous)
+                        ? "the node's client certificate is revoked"
+                        : previous.map(
+                                        one ->
+                                                "the node's client certificate expired at "
+                                                        + one.notAfter())
+                                .orElse("this node has not joined a cluster yet");
         return config.token()
                 .find()
                 .orElseThrow(
@@ -145,9 +157,9 @@ final class ClusterConnection implements AutoCloseable {
         return fetched;
     }
 
-    private Credential join(BootstrapToken token, Deadline deadline)
+    private Credential join(BootstrapToken token, Optional<Credential> previous, Deadline deadline)
             throws IOException, InterruptedException {
-        Credential issued = TlsBootstrap.run(certificate, token, servers, cas, deadline);
+        Credential issued = bootstrap(token, previous, deadline);
         directory.write(certificate.fileName(), issued.pem());
         log.atInfo()
                 .addKeyValue("node", certificate.nodeName())
@@ -161,11 +173,35 @@ final class ClusterConnection implements AutoCloseable {
         var deadline = Deadline.in(RENEWAL_TIMEOUT);
         return isValid(current)
                 ? CertificateRequests.obtain(client(), certificate, deadline)
-                : TlsBootstrap.run(certificate, requireToken(current), servers, cas, deadline);
+                : bootstrap(requireToken(current), current, deadline);
+    }
+
+    private Credential bootstrap(
+            BootstrapToken token, Optional<Credential> previous, Deadline deadline)
+            throws IOException, InterruptedException {
+        return TlsBootstrap.run(
+                certificate,
+                token,
+                servers,
+                cas,
+                deadline,
+                request -> {
+                    var annotations = new TreeMap<String, String>();
+                    previous.ifPresent(old -> annotations.putAll(old.proofFor(request)));
+                    if (besideKubelet) {
+                        annotations.put(NodeClaim.SHARED_ANNOTATION, "true");
+                    }
+                    return annotations;
+                });
     }
 
     private Function<URI, ApiTransport> connector(Credential credential) {
-        return ApiBalancer.over(ApiTls.context(_ -> cas, Optional.of(credential)));
+        return ApiBalancer.over(ApiTls.context(_ -> cas, Optional.of(credential)))
+                .andThen(
+                        transport ->
+                                new RevocationDetector(
+                                        transport,
+                                        revoked -> rotation.setRevoked(credential, revoked)));
     }
 
     @Override

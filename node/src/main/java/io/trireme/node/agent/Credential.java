@@ -2,13 +2,16 @@ package io.trireme.node.agent;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.trireme.api.nodeclaim.KeyProof;
 import io.trireme.api.pem.Pem;
 
+import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /** A certificate chain and its private key. One file holds both, so they are replaced together. */
@@ -48,6 +51,15 @@ record Credential(List<X509Certificate> chain, PrivateKey key) {
 
     byte[] certificatePem() {
         return PemText.certificates(chain).getBytes(US_ASCII);
+    }
+
+    /** The annotations that show a CSR to come from the holder of this certificate. */
+    Map<String, String> proofFor(String request) {
+        try {
+            return KeyProof.create(request, certificatePem(), key);
+        } catch (GeneralSecurityException e) {
+            throw new AgentConfigException("cannot sign with the key of " + this, e);
+        }
     }
 
     byte[] keyPem() {

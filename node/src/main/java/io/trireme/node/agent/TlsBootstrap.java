@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** TLS bootstrapping: the exchange of a bootstrap token for a node's client certificate. */
 final class TlsBootstrap {
@@ -25,7 +27,7 @@ final class TlsBootstrap {
     private TlsBootstrap() {}
 
     /**
-     * @throws AgentConfigException if the servers reject the token
+     * @throws AgentConfigException if the servers reject the token or the node's name
      * @throws IOException if no certificate is issued by the deadline
      */
     static Credential run(
@@ -33,7 +35,8 @@ final class TlsBootstrap {
             BootstrapToken token,
             ApiServers servers,
             List<X509Certificate> cas,
-            Deadline deadline)
+            Deadline deadline,
+            Function<String, Map<String, String>> annotations)
             throws IOException, InterruptedException {
         var connector = ApiBalancer.over(ApiTls.context(_ -> cas, Optional.empty()));
         try (var balancer =
@@ -46,7 +49,7 @@ final class TlsBootstrap {
             var cacheCurrent = Deadline.in(CACHE_DELAY);
             while (true) {
                 try {
-                    return CertificateRequests.obtain(client, wanted, deadline);
+                    return CertificateRequests.obtain(client, wanted, deadline, annotations);
                 } catch (ApiClientException e) {
                     if (cacheCurrent.passed()) {
                         throw new AgentConfigException(explain(e, token), e);

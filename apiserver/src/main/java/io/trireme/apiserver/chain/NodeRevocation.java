@@ -1,0 +1,83 @@
+package io.trireme.apiserver.chain;
+
+import io.trireme.api.GroupResource;
+import io.trireme.api.cache.LruMaps;
+import io.trireme.api.kinds.Fields;
+import io.trireme.api.nodeclaim.NodeClaim;
+import io.trireme.api.status.ApiStatus;
+import io.trireme.api.status.ApiStatusException;
+import io.trireme.apiserver.ObjectReader;
+
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The check of a node's client certificate against its {@link NodeClaim}, from the watch caches.
+ */
+public final class NodeRevocation {
+    private static final GroupResource CONFIG_MAPS = new GroupResource("", "configmaps");
+    private static final GroupResource NODES = new GroupResource("", "nodes");
+
+    /** The default limit of connections. */
+    private static final int CACHE_MAX = 8192;
+
+    private final ObjectReader objects;
+
+    /** By node, so that its objects are parsed only when they change. */
+    private final Map<String, Parsed> parsed = LruMaps.atMost(CACHE_MAX);
+
+    private record Parsed(String versions, NodeClaim claim, String nodeUid) {}
+
+    public NodeRevocation(ObjectReader objects) {
+        this.objects = objects;
+    }
+
+    /**
+     * @throws ApiStatusException 401 if the certificate is revoked, or 503 if it is about to be
+     */
+    void check(String node, X509Certificate certificate) {
+        Optional<Parsed> found = find(node);
+        if (found.isEmpty()) {
+            return;
+        }
+        NodeClaim claim = found.get().claim();
+        Instant issued = certificate.getNotBefore().toInstant();
+        if (claim.revokes(issued)) {
+            throw new ApiStatusException(NodeClaim.revocation(node));
+        }
+        // Not final yet: the cache of Nodes may only be behind that of the claims.
+        if (claim.hasLostNode(found.get().nodeUid()) && !issued.isAfter(claim.lastIssued())) {
+            throw new ApiStatusException(
+                    ApiStatus.unavailable(
+                            "node "
+                                    + node
+                                    + " was not found; if it was deleted, node-claim-controller will revoke its certificate",
+                            1));
+        }
+    }
+
+    private Optional<Parsed> find(String node) {
+        String name = NodeClaim.configMapName(node);
+        Optional<String> version = objects.findVersion(CONFIG_MAPS, NodeClaim.NAMESPACE, name);
+        if (version.isEmpty()) {
+            return Optional.empty();
+        }
+        String versions = version.get() + "/" + objects.findVersion(NODES, "", node).orElse("");
+        Parsed known = parsed.get(node);
+        if (known == null || !known.versions().equals(versions)) {
+            NodeClaim claim =
+                    objects.find(CONFIG_MAPS, NodeClaim.NAMESPACE, name)
+                            .map(map -> NodeClaim.parse(key -> Fields.text(map, "data", key)))
+                            .orElse(NodeClaim.NONE);
+            String uid =
+                    objects.find(NODES, "", node)
+                            .map(one -> Fields.text(one, "metadata", "uid"))
+                            .orElse("");
+            known = new Parsed(versions, claim, uid);
+            parsed.put(node, known);
+        }
+        return Optional.of(known);
+    }
+}

@@ -1,0 +1,130 @@
+package io.trireme.controllers.certificates;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeStatus;
+import io.fabric8.kubernetes.api.model.NodeSystemInfo;
+import io.trireme.api.nodeclaim.NodeClaim;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The decisions about one node name. A claim goes through these states:
+ *
+ * <pre>
+ * free --certificate signed--> held --Node registered--> bound --Node deleted--> free
+ * </pre>
+ *
+ * A name without a Node goes to the last machine that asks, which revokes the others' certificates.
+ * So an interrupted join can be repeated, and nobody can reserve a name unseen.
+ *
+ * @param nodeUid empty if there is no Node
+ * @param kubeletVersion empty if no kubelet has reported on the Node
+ */
+record NodeClaimPlan(NodeClaim stored, String nodeUid, String kubeletVersion, Instant now) {
+    /** Ends the version of an agent's kubelet, but not that of a hollow node or a stock kubelet. */
+    private static final String AGENT_VERSION = "+trireme";
+
+    static NodeClaimPlan of(Optional<ConfigMap> claim, Optional<Node> node, Instant now) {
+        return new NodeClaimPlan(
+                claim.map(ConfigMap::getData)
+                        .map(data -> NodeClaim.parse(key -> data.getOrDefault(key, "")))
+                        .orElse(NodeClaim.NONE),
+                node.map(one -> one.getMetadata().getUid()).orElse(""),
+                node.map(Node::getStatus)
+                        .map(NodeStatus::getNodeInfo)
+                        .map(NodeSystemInfo::getKubeletVersion)
+                        .orElse(""),
+                now);
+    }
+
+    /** The claim, brought up to date with the Node. */
+    NodeClaim current() {
+        NodeClaim claim = stored;
+        if (claim.hasLostNode(nodeUid)) {
+            // A Node that is back already may have a certificate from a server of an older release.
+            Instant last =
+                    nodeUid.isEmpty() ? max(claim.lastIssued(), issueTime()) : claim.lastIssued();
+            claim = new NodeClaim(last.plusSeconds(1), last, "", "");
+        }
+        if (nodeUid.isEmpty()) {
+            return now.isBefore(expiry(claim)) ? claim : NodeClaim.NONE;
+        }
+        // An agent that has joined without a claim gets one.
+        if (claim.nodeUid().isEmpty()
+                && (claim.isHeld() || kubeletVersion.endsWith(AGENT_VERSION))) {
+            return new NodeClaim(
+                    claim.validFrom(),
+                    max(claim.lastIssued(), issueTime(), claim.validFrom()),
+                    nodeUid,
+                    claim.requestUid());
+        }
+        return claim;
+    }
+
+    /** The time for which a claim without a Node is kept: until its certificates have expired. */
+    Optional<Duration> findRetention() {
+        return nodeUid.isEmpty() && !current().equals(NodeClaim.NONE)
+                ? Optional.of(Duration.between(now, expiry(current())))
+                : Optional.empty();
+    }
+
+    /** The reason why a request must not be granted automatically. */
+    Optional<String> findObjection(NodeClientRequest request) {
+        if (isFromHolder(request)) {
+            return Optional.empty();
+        }
+        if (request.renewal()) {
+            return Optional.of(NodeClaim.revocation(request.node()).message());
+        }
+        return isFree() || request.mayTakeOver()
+                ? Optional.empty()
+                : Optional.of(
+                        "node "
+                                + request.node()
+                                + " exists, and this machine has not proven to be it; "
+                                + NodeClaim.remedies(request.node()));
+    }
+
+    /** The claim with the request's certificate, whose {@code notBefore} is its last issue time. */
+    NodeClaim afterSigning(NodeClientRequest request) {
+        NodeClaim claim = current();
+        boolean newHolder =
+                !isFromHolder(request)
+                        && (isFree() || (request.mayTakeOver() && !request.shared()));
+        Instant issued =
+                max(
+                        issueTime(),
+                        claim.validFrom(),
+                        claim.lastIssued().plusSeconds(newHolder ? 1 : 0));
+        return new NodeClaim(
+                newHolder ? issued : claim.validFrom(), issued, nodeUid, request.uid());
+    }
+
+    private boolean isFromHolder(NodeClientRequest request) {
+        return request.uid().equals(current().requestUid())
+                || request.credentialTime().filter(time -> !current().revokes(time)).isPresent();
+    }
+
+    /** A Node that an operator has created in advance belongs to no machine yet. */
+    private boolean isFree() {
+        return nodeUid.isEmpty() || (kubeletVersion.isEmpty() && !current().isHeld());
+    }
+
+    private Instant issueTime() {
+        return now.minus(SigningPlan.BACKDATE).truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    private static Instant expiry(NodeClaim claim) {
+        return claim.lastIssued().plus(SigningPlan.LIFETIME).plus(SigningPlan.BACKDATE);
+    }
+
+    private static Instant max(Instant... times) {
+        return Collections.max(List.of(times));
+    }
+}

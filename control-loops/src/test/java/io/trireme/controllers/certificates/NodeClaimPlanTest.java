@@ -1,0 +1,108 @@
+package io.trireme.controllers.certificates;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.api.nodeclaim.NodeClaim;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+final class NodeClaimPlanTest {
+    private static final Instant JOINED = Instant.parse("2026-01-01T00:00:00Z");
+    private static final Instant NOW = JOINED.plus(Duration.ofDays(10));
+    private static final NodeClaim BOUND = new NodeClaim(JOINED, JOINED, "uid", "first");
+    private static final String AGENT = "v1.36.2+trireme";
+
+    private static NodeClientRequest join(String uid, boolean mayTakeOver) {
+        return new NodeClientRequest(uid, "n", false, Optional.empty(), mayTakeOver, false);
+    }
+
+    @Test
+    void storedFormatIsStable() {
+        var data =
+                Map.of(
+                        "node",
+                        "n",
+                        "valid-from",
+                        "2026-01-01T00:00:00Z",
+                        "last-issued",
+                        "2026-01-01T00:00:00Z",
+                        "node-uid",
+                        "uid",
+                        "request-uid",
+                        "first");
+        assertEquals(data, BOUND.data("n"));
+        assertEquals(BOUND, NodeClaim.parse(data::get));
+        assertEquals(NodeClaim.NONE, NodeClaim.parse(_ -> "damaged"));
+        assertTrue(NodeClaim.configMapName("n".repeat(253)).length() <= 253);
+    }
+
+    @Test
+    void hollowNodesAndStockKubeletsKeepTheirNamesWithoutAClaim() {
+        for (String version : List.of("v1.36.2-trireme.0.3.0", "v1.34.0")) {
+            var plan = new NodeClaimPlan(NodeClaim.NONE, "uid", version, NOW);
+            assertEquals(NodeClaim.NONE, plan.current());
+            assertTrue(plan.findObjection(join("a", false)).isPresent());
+        }
+    }
+
+    @Test
+    void nodeCreatedInAdvanceGoesToTheFirstRequestEvenIfThatIsSignedTwice() {
+        var plan = new NodeClaimPlan(NodeClaim.NONE, "uid", "", NOW);
+        assertEquals(Optional.empty(), plan.findObjection(join("a", false)));
+        var signed = new NodeClaimPlan(plan.afterSigning(join("a", false)), "uid", "", NOW);
+        assertEquals(Optional.empty(), signed.findObjection(join("a", false)));
+        assertEquals(signed.stored(), signed.afterSigning(join("a", false)));
+        assertTrue(signed.findObjection(join("b", false)).isPresent());
+    }
+
+    @Test
+    void takeoverRevokesEvenACertificateOfTheSameSecond() {
+        var next =
+                new NodeClaimPlan(BOUND, "uid", AGENT, JOINED.plus(SigningPlan.BACKDATE))
+                        .afterSigning(join("a", true));
+        assertEquals(new NodeClaim(JOINED.plusSeconds(1), JOINED.plusSeconds(1), "uid", "a"), next);
+    }
+
+    @Test
+    void renewalKeepsTheOldCertificateAndFailsIfTheNodeIsDeletedMeanwhile() {
+        var renewal =
+                new NodeClientRequest(
+                        "a", "n", true, Optional.of(NOW.minus(SigningPlan.BACKDATE)), false, false);
+        assertFalse(
+                new NodeClaimPlan(BOUND, "uid", AGENT, NOW).afterSigning(renewal).revokes(JOINED));
+        assertTrue(new NodeClaimPlan(BOUND, "", "", NOW).findObjection(renewal).isPresent());
+    }
+
+    @Test
+    void certificateRenewedAfterABackupIsValidUntilTheNodeIsDeleted() {
+        Instant renewed = JOINED.plus(Duration.ofDays(5));
+        assertFalse(new NodeClaimPlan(BOUND, "uid", AGENT, NOW).current().revokes(renewed));
+        assertTrue(new NodeClaimPlan(BOUND, "", "", NOW).current().revokes(renewed));
+    }
+
+    @Test
+    void nodeThatLeftAndJoinedUnderAnOlderLeaderKeepsItsNewCertificate() {
+        NodeClaim claim = new NodeClaimPlan(BOUND, "new", AGENT, NOW).current();
+        assertTrue(claim.revokes(JOINED));
+        assertFalse(claim.revokes(JOINED.plusSeconds(60)));
+        assertEquals("new", claim.nodeUid());
+    }
+
+    @Test
+    void revocationIsKeptUntilTheCertificatesHaveExpired() {
+        var deleted = new NodeClaimPlan(BOUND, "", "", NOW);
+        assertEquals(Optional.of(Duration.ofDays(365)), deleted.findRetention());
+        assertEquals(
+                NodeClaim.NONE,
+                new NodeClaimPlan(deleted.current(), "", "", NOW.plus(Duration.ofDays(365)))
+                        .current());
+    }
+}
