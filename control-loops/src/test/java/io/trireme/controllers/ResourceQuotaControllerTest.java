@@ -30,6 +30,8 @@ import io.trireme.controllers.resourcequota.ResourceQuotaLoop;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.time.InstantSource;
@@ -38,7 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 class ResourceQuotaControllerTest {
@@ -79,8 +81,9 @@ class ResourceQuotaControllerTest {
     }
 
     /** A cache that misses a pod must not let others have its room. */
-    @Test
-    void lowerCountWaitsForTheCaches() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4})
+    void lowerCountWaitsForTheCaches(int timeouts) {
         cluster.server.add(podOn(FakeCluster.NODE, "p", 0));
         ResourceQuota quota = quota(Map.of("pods", "1"));
         quota.setStatus(
@@ -99,7 +102,8 @@ class ResourceQuotaControllerTest {
                 var events = ApiEventRecorder.open(cluster.client, "test", "", clock, metrics);
                 var loop =
                         ResourceQuotaLoop.of(
-                                new Lagging<>(informers.informer(Pod.class), new AtomicBoolean()),
+                                new Lagging<>(
+                                        informers.informer(Pod.class), new AtomicInteger(timeouts)),
                                 informers.informer(Service.class),
                                 new RequiredInformers(informers),
                                 metadata,
@@ -136,27 +140,27 @@ class ResourceQuotaControllerTest {
                 .build();
     }
 
-    /** Shows nothing until someone has waited for it. */
-    private record Lagging<T extends HasMetadata>(Informer<T> informer, AtomicBoolean caughtUp)
+    /** Shows nothing until a wait for it succeeds. The first waits time out. */
+    private record Lagging<T extends HasMetadata>(Informer<T> informer, AtomicInteger timeouts)
             implements Informer<T> {
         @Override
         public Optional<T> find(ObjectKey key) {
-            return caughtUp.get() ? informer.find(key) : Optional.empty();
+            return timeouts.get() < 0 ? informer.find(key) : Optional.empty();
         }
 
         @Override
         public List<T> list() {
-            return caughtUp.get() ? informer.list() : List.of();
+            return timeouts.get() < 0 ? informer.list() : List.of();
         }
 
         @Override
         public List<T> listNamespace(String namespace) {
-            return caughtUp.get() ? informer.listNamespace(namespace) : List.of();
+            return timeouts.get() < 0 ? informer.listNamespace(namespace) : List.of();
         }
 
         @Override
         public List<T> byIndex(String index, String value) {
-            return caughtUp.get() ? informer.byIndex(index, value) : List.of();
+            return timeouts.get() < 0 ? informer.byIndex(index, value) : List.of();
         }
 
         @Override
@@ -181,8 +185,7 @@ class ResourceQuotaControllerTest {
 
         @Override
         public boolean awaitRevision(String resourceVersion, Duration limit) {
-            caughtUp.set(true);
-            return true;
+            return timeouts.decrementAndGet() < 0;
         }
     }
 }

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.ResourceQuotaSpec;
 import io.trireme.api.GroupResource;
 import io.trireme.api.quantity.Quantity;
 import io.trireme.api.quota.Recount;
+import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.controllers.cache.MetadataCaches;
@@ -143,20 +144,41 @@ final class CountedObjects {
     }
 
     /**
-     * Waits until the caches of some resources have reached a revision. A cache without news of its
-     * own cannot tell, so the limit is met often and means nothing bad.
+     * Waits until the caches have all objects that were charged to this version of the quota.
+     * Returns false if one lags.
      */
-    void await(Collection<GroupResource> resources, String revision, Duration limit)
+    boolean awaitCharged(ResourceQuota quota, Collection<GroupResource> resources, Duration limit)
             throws InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
         for (GroupResource resource : resources) {
             Informer<? extends HasMetadata> cache = whole.get(resource);
             Optional<? extends Informer<? extends HasMetadata>> found =
                     cache == null ? numbered(resource) : Optional.of(cache);
-            if (found.isPresent()) {
-                var left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
-                boolean _ = found.get().awaitRevision(revision, left);
+            var left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
+            if (found.isPresent()
+                    && !found.get().awaitRevision(quota.getMetadata().getResourceVersion(), left)
+                    && !hasStoredObjects(
+                            found.get(), resource, quota.getMetadata().getNamespace())) {
+                return false;
             }
         }
+        return true;
+    }
+
+    /** A cache without events stays at an old revision. Only a list tells it from one that lags. */
+    private boolean hasStoredObjects(
+            Informer<? extends HasMetadata> cache, GroupResource resource, String namespace)
+            throws InterruptedException {
+        var known = metadata.catalog();
+        var served = (known.isPresent() ? known.get() : metadata.readCatalog()).find(resource);
+        if (served.isEmpty()) {
+            return true;
+        }
+        for (var object : metadata.reader(served.get()).list(namespace, ListOptions.ALL).items()) {
+            if (!cache.awaitRevision(object.getMetadata().getResourceVersion(), Duration.ZERO)) {
+                return false;
+            }
+        }
+        return true;
     }
 }

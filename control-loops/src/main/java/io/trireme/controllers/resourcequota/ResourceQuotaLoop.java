@@ -134,7 +134,9 @@ public final class ResourceQuotaLoop {
         Set<GroupResource> resources = Recount.resources(QuotaWaker.limits(quota));
         Count count = count(quota, resources);
         if (count.isLower(quota)) {
-            objects.await(resources, quota.getMetadata().getResourceVersion(), LAG_MAX);
+            if (!objects.awaitCharged(quota, resources, LAG_MAX)) {
+                return Optional.of(LAG_MAX);
+            }
             count = count(quota, resources);
         }
         if (!count.status().equals(quota.getStatus())) {
