@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.trireme.api.pod.NodeSelectors;
 import io.trireme.api.pod.Tolerations;
 import io.trireme.client.ObjectKey;
+import io.trireme.controllers.workload.NodeStates;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.controllers.workload.PodTemplates;
 
@@ -45,8 +46,11 @@ final class DaemonPods {
                     toleration("pid-pressure", Tolerations.NO_SCHEDULE),
                     toleration("unschedulable", Tolerations.NO_SCHEDULE));
 
-    private static final Toleration HOST_NETWORK =
-            toleration("network-unavailable", Tolerations.NO_SCHEDULE);
+    /** A daemon on the host network may be the one that installs the missing CNI plugins. */
+    private static final List<Toleration> HOST_NETWORK =
+            List.of(
+                    toleration("network-unavailable", Tolerations.NO_SCHEDULE),
+                    tolerationOfKey(NodeStates.SANDBOX_UNAVAILABLE, Tolerations.NO_SCHEDULE));
 
     private DaemonPods() {}
 
@@ -72,7 +76,7 @@ final class DaemonPods {
     private static List<Toleration> tolerations(Pod pod) {
         List<Toleration> added = new ArrayList<>(ALWAYS);
         if (Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
-            added.add(HOST_NETWORK);
+            added.addAll(HOST_NETWORK);
         }
         List<Toleration> tolerations = new ArrayList<>();
         for (Toleration own : Tolerations.of(pod)) {
@@ -185,8 +189,12 @@ final class DaemonPods {
     }
 
     private static Toleration toleration(String condition, String effect) {
+        return tolerationOfKey("node.kubernetes.io/" + condition, effect);
+    }
+
+    private static Toleration tolerationOfKey(String key, String effect) {
         return new TolerationBuilder()
-                .withKey("node.kubernetes.io/" + condition)
+                .withKey(key)
                 .withOperator("Exists")
                 .withEffect(effect)
                 .build();

@@ -1,5 +1,7 @@
 package io.trireme.controllers.nodelifecycle;
 
+import static io.trireme.controllers.workload.NodeStates.SANDBOX_UNAVAILABLE;
+
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.TaintBuilder;
@@ -19,7 +21,6 @@ final class NodeTaints {
     static final String UNREACHABLE = "node.kubernetes.io/unreachable";
 
     private static final String UNSCHEDULABLE = "node.kubernetes.io/unschedulable";
-    private static final String SANDBOX_UNAVAILABLE = "trireme.io/sandbox-unavailable";
     private static final String NO_SCHEDULE = "NoSchedule";
     private static final String NO_EXECUTE = "NoExecute";
 

@@ -9,6 +9,9 @@ import java.util.Optional;
 
 /** What controllers ask of a node. */
 public final class NodeStates {
+    /** The taint of a node that cannot start pod sandboxes. */
+    public static final String SANDBOX_UNAVAILABLE = "trireme.io/sandbox-unavailable";
+
     private static final String ZONE = "topology.kubernetes.io/zone";
 
     private NodeStates() {}

@@ -53,7 +53,8 @@ class DaemonPodsTest {
                         "node.kubernetes.io/memory-pressure NoSchedule",
                         "node.kubernetes.io/pid-pressure NoSchedule",
                         "node.kubernetes.io/unschedulable NoSchedule",
-                        "node.kubernetes.io/network-unavailable NoSchedule"),
+                        "node.kubernetes.io/network-unavailable NoSchedule",
+                        "trireme.io/sandbox-unavailable NoSchedule"),
                 tolerations);
     }
 
