@@ -16,6 +16,7 @@ public record Links(List<Link> all) {
     /**
      * A network device.
      *
+     * @param master the bridge or bond that the device is attached to; empty for none
      * @param vxlanLocal the source address of a VXLAN device's packets
      */
     public record Link(
@@ -23,6 +24,7 @@ public record Links(List<Link> all) {
             String mac,
             int mtu,
             boolean up,
+            String master,
             List<Address> addresses,
             Optional<InetAddress> vxlanLocal) {}
 
@@ -85,6 +87,7 @@ public record Links(List<Link> all) {
                 json.path("address").asString(""),
                 json.path("mtu").asInt(0),
                 up,
+                json.path("master").asString(""),
                 addresses,
                 IpPrefix.parseAddress(
                         tunnel.path(tunnel.has("local6") ? "local6" : "local").asString("")));

@@ -26,6 +26,7 @@ final class RoutingEvents implements AutoCloseable {
     private static final int RTA_DST = 1;
     private static final int IFLA_IFNAME = 3;
     private static final int IFF_UP = 1;
+    private static final int AF_BRIDGE = 7;
     private static final int NETCONFA_IFINDEX = 1;
     private static final int ALL_DEVICES = -1;
     private static final int MESSAGES_MAX = 1000;
@@ -67,7 +68,8 @@ final class RoutingEvents implements AutoCloseable {
     private static boolean isRelevant(NetlinkMessage event) {
         return switch (event.type()) {
             case NetlinkMessage.OVERRUN, RTM_DELRULE -> true;
-            case RTM_NEWLINK, RTM_DELLINK -> isOwnDeviceDown(event);
+            case RTM_NEWLINK -> isOwnDeviceDown(event);
+            case RTM_DELLINK -> isOwnDeviceDown(event) || isDetachedPort(event);
             case RTM_NEWROUTE -> isAddressRoute(event);
             case RTM_DELROUTE ->
                     isAddressRoute(event) || protocol(event) == KernelMonitor.ROUTE_PROTOCOL;
@@ -84,6 +86,11 @@ final class RoutingEvents implements AutoCloseable {
                 && link.findAttribute(16, IFLA_IFNAME)
                         .filter(name -> UTF_8.decode(name).toString().startsWith("trireme"))
                         .isPresent();
+    }
+
+    /** The device of a pod that stops goes down before it leaves its bridge. */
+    private static boolean isDetachedPort(NetlinkMessage link) {
+        return link.byteAt(0) == AF_BRIDGE && (link.byteAt(8) & IFF_UP) != 0;
     }
 
     /** Leaves out fe80::/10 and ff00::/8, which every pod's device has. */

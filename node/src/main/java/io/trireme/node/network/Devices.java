@@ -44,8 +44,15 @@ final class Devices {
             batch.add(
                     "link add %s address %s type bridge"
                             .formatted(BRIDGE, TunnelPeer.mac(BRIDGE + "/" + plan.self().name())));
+        }
+        List<String> detached =
+                links.all().stream()
+                        .filter(link -> link.name().startsWith("veth") && link.master().isEmpty())
+                        .map(Link::name)
+                        .toList();
+        if (!detached.isEmpty()) {
             for (CniCache.Attachment pod : pods.list()) {
-                if (links.find(pod.device()).isPresent()) {
+                if (detached.contains(pod.device())) {
                     batch.add("link set %s master %s".formatted(pod.device(), BRIDGE));
                     batch.add("link set %s type bridge_slave hairpin on".formatted(pod.device()));
                 }

@@ -1,5 +1,6 @@
 package io.trireme.node.network;
 
+import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.KernelMonitor;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -67,19 +69,37 @@ final class HostPortRepair {
     private boolean sync() throws IOException, InterruptedException {
         List<Attachment> pods =
                 cache.list().stream().filter(pod -> pod.portmapInput().isPresent()).toList();
+        var failures = new ArrayList<String>();
         // Rules that were restored during a teardown would take the port from its next pod.
         for (Attachment pod : List.copyOf(restored)) {
-            if (!pods.contains(pod)) {
-                portmap("DEL", pod);
+            if (!pods.contains(pod) && tryPortmap("DEL", pod, failures)) {
                 restored.remove(pod);
             }
         }
-        for (Attachment pod : findDamaged(pods)) {
+        List<Attachment> damaged = findDamaged(pods);
+        boolean intact = missing.isEmpty();
+        for (Attachment pod : damaged) {
             restored.add(pod);
-            portmap("ADD", pod);
-            log.atWarn().addKeyValue("sandbox", pod.sandboxId()).log("host ports repaired");
+            if (tryPortmap("ADD", pod, failures)) {
+                missing.remove(pod);
+                log.atWarn().addKeyValue("sandbox", pod.sandboxId()).log("host ports repaired");
+            }
         }
-        return missing.isEmpty();
+        if (!failures.isEmpty()) {
+            throw new IOException(String.join("; ", failures));
+        }
+        return intact;
+    }
+
+    private boolean tryPortmap(String command, Attachment pod, List<String> failures)
+            throws InterruptedException {
+        try {
+            portmap(command, pod);
+            return true;
+        } catch (IOException | CommandException e) {
+            failures.add("sandbox " + pod.sandboxId() + ": " + e.getMessage());
+            return false;
+        }
     }
 
     private List<Attachment> findDamaged(List<Attachment> pods) throws InterruptedException {

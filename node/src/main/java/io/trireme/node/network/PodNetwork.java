@@ -180,6 +180,8 @@ public final class PodNetwork implements AutoCloseable {
         }
         if (self.get().podRanges().isEmpty()) {
             report(List.of("this node has no spec.podCIDR yet"));
+            // Another CNI network may need no range, so let NetworkUnavailable clear.
+            health.succeeded();
             return List.of();
         }
         boolean serviceRangesKnown = serviceCidrs.hasSynced();

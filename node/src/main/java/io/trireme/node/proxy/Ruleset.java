@@ -45,6 +45,10 @@ final class Ruleset {
         BaseRules.of(node).forEach(object -> references.put(object, 1));
     }
 
+    FrontendRules.Layout layout() {
+        return layout;
+    }
+
     List<NftObject> objects() {
         return List.copyOf(references.keySet());
     }

@@ -1,5 +1,7 @@
 package io.trireme.node.proxy;
 
+import com.google.common.collect.Maps;
+
 import io.trireme.client.ObjectKey;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
@@ -20,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -55,7 +58,7 @@ public final class ServiceProxy implements AutoCloseable {
     /** The last known state of the Node; the rules keep using it if the Node is deleted. */
     private LocalNode node;
 
-    /** The Services that are skipped until the next rewrite, with their errors. */
+    /** The Services that are skipped until an edit or a rewrite, with their errors. */
     private Map<ObjectKey, String> rejected = Map.of();
 
     private volatile boolean written;
@@ -242,6 +245,7 @@ public final class ServiceProxy implements AutoCloseable {
     private void syncChanged(Ruleset ruleset) throws InterruptedException {
         long start = System.nanoTime();
         ServiceChanges.Batch batch = changes.takeChanged(node);
+        recheckRejected(ruleset.layout(), batch);
         batch.plans().keySet().removeAll(rejected.keySet());
         if (batch.plans().isEmpty()) {
             return;
@@ -253,6 +257,15 @@ public final class ServiceProxy implements AutoCloseable {
         }
         metrics.synced(false, start);
         afterSync(batch, change, false);
+    }
+
+    /** A dry run spares a rewrite for each edit of a Service that is still rejected. */
+    private void recheckRejected(FrontendRules.Layout layout, ServiceChanges.Batch batch)
+            throws InterruptedException {
+        var edited = new TreeMap<>(Maps.filterKeys(batch.plans(), rejected::containsKey));
+        rejected = new TreeMap<>(rejected);
+        rejected.keySet().removeAll(edited.keySet());
+        rejected.putAll(new DryRun(nftables, node).findRejected(layout, edited));
     }
 
     private void afterSync(ServiceChanges.Batch batch, Ruleset.Change change, boolean full)

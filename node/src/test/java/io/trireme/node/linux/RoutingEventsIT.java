@@ -31,6 +31,7 @@ final class RoutingEventsIT {
         link add veth0 up master trireme0 type veth peer name veth1
         link set veth1 up
         link delete veth0
+                    link add veth2 up master trireme0 type veth peer name veth3
         address replace 10.244.0.1/24 dev trireme0
         route add 192.0.2.0/24 dev trireme0
         route delete 192.0.2.0/24""");
@@ -41,6 +42,7 @@ final class RoutingEventsIT {
                             "ip route delete 10.244.1.0/24",
                             "ip route delete fd44::/64",
                             "ip rule delete priority 116",
+                            "ip link set veth2 nomaster",
                             "ip address delete 10.96.0.10/32 dev lo",
                             "ip -4 address flush dev trireme0",
                             "echo 0 >/proc/sys/net/ipv4/ip_forward",

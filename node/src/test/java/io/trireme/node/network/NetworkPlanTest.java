@@ -109,6 +109,7 @@ final class NetworkPlanTest {
                                         "",
                                         9000,
                                         true,
+                                        "",
                                         List.of(address),
                                         Optional.empty())));
         return NetworkPlan.of(

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.trireme.client.ApiClient;
 import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.NetworkNamespace;
@@ -124,6 +125,31 @@ final class PodNetworkIT {
     }
 
     @Test
+    void nodeWithoutAPodRangeIsHealthy(@TempDir Path directory) throws Exception {
+        TestHost host = cluster.outside();
+        var nodes = new ApiClient(cluster.api()).resource(Node.class);
+        Node node =
+                nodes.create(
+                        new NodeBuilder()
+                                .withNewMetadata()
+                                .withName(host.name())
+                                .endMetadata()
+                                .build());
+        var config = new PodNetworkConfig(directory, directory, directory);
+        try (var network =
+                PodNetwork.open(
+                        config,
+                        cluster.context(host),
+                        host.namespace().commands(),
+                        Duration.ofHours(1))) {
+            eventually()
+                    .until(() -> network.health().health().state() == HealthTracker.State.HEALTHY);
+        } finally {
+            nodes.delete(node);
+        }
+    }
+
+    @Test
     void egressIsMasqueraded() throws Exception {
         TestHost outside = cluster.outside();
 
@@ -201,12 +227,14 @@ final class PodNetworkIT {
     void damageIsRepairedOnTheKernelsEvents() throws Exception {
         NetworkNamespace node = cluster.node(3).namespace();
         String before = state(node);
+        String veth = new CniCache(cluster.cniCache(cluster.node(3))).list().getFirst().device();
         try (var kernel = cluster.node(3).monitor()) {
             cluster.network(3).watch(kernel);
             for (String damage :
                     List.of(
                             "ip route flush proto 116; ip -4 address flush dev trireme0; nft flush ruleset",
                             "ip link delete trireme0",
+                            "ip link set " + veth + " nomaster",
                             "ip route flush dev trireme0",
                             "cd /proc/sys/net; echo 0 | tee ipv4/ip_forward bridge/bridge-nf-call-iptables")) {
                 node.run("sh", "-ec", damage);
@@ -227,6 +255,10 @@ final class PodNetworkIT {
                         "link delete "
                                 + new CniCache(cluster.cniCache(node)).list().getLast().device());
         cluster.pod("mapped", node, 18080);
+        // portmap rejects this pod, which comes first.
+        cluster.pod("broken", node, 18082);
+        Path broken = cluster.cniCache(node).resolve("trireme-broken-eth0");
+        Files.writeString(broken, Files.readString(broken).replace(":18082", ":0"));
         try (var kernel = node.monitor()) {
             cluster.network(1).watch(kernel);
 
@@ -238,6 +270,7 @@ final class PodNetworkIT {
                                 () -> cluster.outside().tcp(address, 18080).server(),
                                 "mapped"::equals);
             }
+            Files.delete(broken);
             Files.delete(cluster.cniCache(node).resolve("trireme-mapped-eth0"));
             eventually().until(() -> !node.namespace().run("iptables-save").contains("--dport"));
             eventually().until(() -> state(node.namespace()).contains("trireme-network"));
@@ -255,6 +288,7 @@ final class PodNetworkIT {
                           ip $family rule show
                         done
                         ip neighbor show nud permanent | sort
+                        ip -brief link show master trireme0 | awk '{ print $1 }'
                         ip -oneline address show dev trireme0 scope global | awk '{ print $4 }'
                         cat /proc/sys/net/ipv4/ip_forward /proc/sys/net/bridge/bridge-nf-call-iptables
                         bridge fdb show dev trireme-vxlan | sort

@@ -513,6 +513,22 @@ final class ServiceProxyIT {
         }
     }
 
+    @Test
+    void rejectedServiceIsProgrammedAsSoonAsItIsCorrected() throws Exception {
+        create(service("corrected", "10.96.2.5"), ready("10.251.0.1", "elsewhere"));
+        try (var proxy = openRejecting("10.251.0.1")) {
+            eventually().until(proxy::isForwarding);
+
+            setEndpoints("corrected", ready(near.ipv4(), "node1"));
+
+            // The periodic retry comes after a minute.
+            eventually()
+                    .atMost(Duration.ofSeconds(40))
+                    .until(() -> table(cluster.node(2)).contains("10.96.2.5"));
+            assertEquals("near", cluster.node(2).tcp("10.96.2.5", 80).server());
+        }
+    }
+
     /** A proxy on node 2 whose programs fail if their input contains a text. */
     private static ServiceProxy openRejecting(String text) {
         TestHost node = cluster.node(2);
