@@ -15,7 +15,7 @@ public final class Quota<K> {
         this.shareMax = shareMax;
     }
 
-    /** Takes all of the amount or nothing. */
+    /** Takes all of the amount or nothing. A negative amount is given back. */
     public synchronized boolean tryAcquire(K owner, long amount) {
         if (total + amount > totalMax || shares.getOrDefault(owner, 0L) + amount > shareMax) {
             return false;

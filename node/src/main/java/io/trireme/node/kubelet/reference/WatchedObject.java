@@ -63,7 +63,7 @@ final class WatchedObject implements AutoCloseable {
     /** Where the next watch starts; empty when a list is needed. Owned by the thread. */
     private String resourceVersion = "";
 
-    /** The part of the cache that this object holds. Owned by the thread. */
+    /** The part of the cache that this object holds. Guarded by this. */
     private long chargedBytes;
 
     private volatile State known = new State(Optional.empty(), Optional.empty());
@@ -105,9 +105,18 @@ final class WatchedObject implements AutoCloseable {
             }
         }
         State state = known;
-        return state.isUncached()
-                ? client.find(reference.namespace(), reference.name()).map(HasMetadata.class::cast)
-                : state.cached();
+        if (!state.isUncached()) {
+            return state.cached();
+        }
+        Optional<HasMetadata> read =
+                client.find(reference.namespace(), reference.name()).map(HasMetadata.class::cast);
+        synchronized (this) {
+            // The cache may have room by now. Only the watch changes the version.
+            if (!closed && versionOf(read).equals(known.version())) {
+                store(read);
+            }
+        }
+        return read;
     }
 
     private String notSynced(RuntimeException cause) {
@@ -185,23 +194,31 @@ final class WatchedObject implements AutoCloseable {
     }
 
     private void update(Optional<HasMetadata> state) {
-        state.ifPresent(one -> one.getMetadata().setManagedFields(List.of()));
         boolean differs = !versionOf(state).equals(known.version());
         boolean first = synced.getCount() > 0;
-        releaseCache();
-        known = new State(versionOf(state), state.filter(this::tryCache));
+        store(state);
         synced.countDown();
         if (differs || (first && readFailed)) {
             changed.run();
         }
     }
 
+    private synchronized void store(Optional<HasMetadata> state) {
+        state.ifPresent(one -> one.getMetadata().setManagedFields(List.of()));
+        known = new State(versionOf(state), state.filter(this::tryCache));
+        if (known.cached().isEmpty()) {
+            releaseCache();
+        }
+    }
+
     private boolean tryCache(HasMetadata object) {
         long bytes = heapBytes(ObjectCodec.toTree(object));
         if (bytes <= SMALL_BYTES_MAX) {
+            releaseCache();
             return true;
         }
-        if (share.cacheBytes().tryAcquire(share.podUid(), bytes)) {
+        // Charge the difference, so that no other object takes the room during an update.
+        if (share.cacheBytes().tryAcquire(share.podUid(), bytes - chargedBytes)) {
             chargedBytes = bytes;
             return true;
         }
@@ -215,7 +232,7 @@ final class WatchedObject implements AutoCloseable {
         return false;
     }
 
-    private void releaseCache() {
+    private synchronized void releaseCache() {
         share.cacheBytes().release(share.podUid(), chargedBytes);
         chargedBytes = 0;
     }

@@ -178,4 +178,32 @@ final class ReferencedObjectsTest {
         assertEquals(Optional.of(value), valueOfA());
         assertEquals(30 - 16, requests("configmaps/").size() - readsBefore);
     }
+
+    @Test
+    void refusedObjectIsCachedOnceThereIsRoom() throws Exception {
+        for (int i = 0; i <= 16; i++) {
+            node.put(ConfigMap.class, "c" + i, "`data`:{`k`:`" + "v".repeat(1_000_000) + "`}");
+        }
+        int before = requests("configmaps/c16").size();
+        node.objects.track(podNaming("large", 16));
+        awaitWatches(16);
+        node.objects.track(podNaming("large", 17));
+        awaitWatches(17);
+        assertTrue(node.objects.findConfigMap("ns", "c16").isPresent());
+        assertEquals(before + 1, requests("configmaps/c16").size());
+
+        node.put(ConfigMap.class, "c0", "`data`:{}");
+        await().until(
+                        () ->
+                                node.objects
+                                        .findConfigMap("ns", "c0")
+                                        .orElseThrow()
+                                        .getData()
+                                        .isEmpty());
+
+        for (int use = 0; use < 3; use++) {
+            assertTrue(node.objects.findConfigMap("ns", "c16").isPresent());
+        }
+        assertEquals(before + 2, requests("configmaps/c16").size());
+    }
 }
