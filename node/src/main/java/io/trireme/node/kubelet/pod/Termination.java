@@ -50,6 +50,26 @@ public record Termination(Problem why, Duration gracePeriodMax, boolean disrupti
                 true);
     }
 
+    /**
+     * Fails a pod whose interrupted container would not run again in a new sandbox. Otherwise exit
+     * code 0 after SIGTERM would count as success.
+     */
+    public static Optional<Termination> findForStaleSandbox(Pod pod, RuntimePod runtime) {
+        String policy = requireNonNullElse(pod.getSpec().getRestartPolicy(), "Always");
+        boolean interrupted =
+                PodContainer.of(pod).stream()
+                        .filter(container -> container.role() != PodContainer.Role.EPHEMERAL)
+                        .filter(container -> container.restartPolicy(policy).equals("Never"))
+                        .flatMap(container -> runtime.findLatest(container.name()).stream())
+                        .anyMatch(ContainerInstance::alive);
+        if (!interrupted || policy.equals("Always") || PodStates.terminating(pod)) {
+            return Optional.empty();
+        }
+        var why =
+                new Problem(TERMINATED, "Pod was terminated because the node's pod CIDR changed.");
+        return Optional.of(new Termination(why, PodPlan.gracePeriod(pod), true));
+    }
+
     /** The termination that an earlier run of the agent reported, but did not finish. */
     public static Optional<Termination> findUnfinished(Pod pod) {
         String reason = requireNonNullElse(pod.getStatus().getReason(), "");

@@ -88,7 +88,7 @@ final class PodWorker {
         this.probers = new PodProbers(parts, wakeup);
         this.actions = new PodActions(parts, observer, tasks, wakeup);
         this.cleanup = new PodCleanup(parts);
-        this.stale = new StaleSandboxes(parts, wakeup);
+        this.stale = new StaleSandboxes(parts, wakeup, this::terminate);
     }
 
     void update(Pod pod) {

@@ -5,24 +5,28 @@ import io.trireme.client.retry.Backoff;
 import io.trireme.node.kubelet.pod.PodAction;
 import io.trireme.node.kubelet.pod.RuntimePod;
 import io.trireme.node.kubelet.pod.SandboxInstance;
+import io.trireme.node.kubelet.pod.Termination;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.Wakeup;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The replacement of one pod's sandbox when its address has left the node's ranges. */
 final class StaleSandboxes {
     private final WorkerParts parts;
     private final Wakeup worker;
+    private final Consumer<Termination> terminate;
     private final Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(5));
     private String staleId = "";
     private Deadline replaceAt = Deadline.now();
 
-    StaleSandboxes(WorkerParts parts, Wakeup worker) {
+    StaleSandboxes(WorkerParts parts, Wakeup worker, Consumer<Termination> terminate) {
         this.parts = parts;
         this.worker = worker;
+        this.terminate = terminate;
     }
 
     /** Marks a stale sandbox as not ready, so that the plan replaces it as after a reboot. */
@@ -43,6 +47,7 @@ final class StaleSandboxes {
                             "PodCIDRChanged",
                             "The pod's addresses %s are outside the node's pod CIDRs; stopping its sandbox."
                                     .formatted(latest.addresses()));
+            Termination.findForStaleSandbox(pod, runtime).ifPresent(terminate);
         }
         var sandboxes = new ArrayList<>(runtime.sandboxes());
         sandboxes.set(0, new SandboxInstance(latest.id(), latest.attempt(), false, List.of()));

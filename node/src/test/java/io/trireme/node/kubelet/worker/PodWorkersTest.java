@@ -262,13 +262,7 @@ final class PodWorkersTest {
         Files.createFile(root.resolve("ipam/trireme/10.244.7.2"));
         runtime.calls.clear();
 
-        var _ =
-                node.client
-                        .resource(Node.class)
-                        .patch(
-                                ObjectKey.clusterScoped("n1"),
-                                PatchType.MERGE,
-                                Map.of("spec", Map.of("podCIDR", "10.244.7.0/24")));
+        changePodRange();
 
         awaitPod(
                 "web",
@@ -276,6 +270,47 @@ final class PodWorkersTest {
         assertEquals(List.of("stop web/a 30s", "start web/a"), runtime.calls);
         assertEquals(
                 1, node.events.stream().filter(event -> event.contains("PodCIDRChanged")).count());
+    }
+
+    private void changePodRange() throws InterruptedException {
+        var _ =
+                node.client
+                        .resource(Node.class)
+                        .patch(
+                                ObjectKey.clusterScoped("n1"),
+                                PatchType.MERGE,
+                                Map.of("spec", Map.of("podCIDR", "10.244.7.0/24")));
+    }
+
+    @Test
+    void podThatANewRangeInterruptsDoesNotSucceedByExitCodeZero() throws Exception {
+        Files.createFile(
+                Files.createDirectories(root.resolve("ipam/trireme")).resolve("10.244.0.5"));
+        network = PodRangeGate.open(NetworkGate.OPEN, root.resolve("ipam"), node.context);
+        start();
+        awaitCondition("Ready", "True");
+        for (String policy : List.of("Never", "OnFailure")) {
+            node.server.add(
+                    FakeNode.parse(
+                            Pod.class,
+                            """
+                            {`metadata`:{`namespace`:`ns`,`name`:`%1$s`},`status`:{`phase`:`Pending`},
+                             `spec`:{`nodeName`:`n1`,`restartPolicy`:`%1$s`,`containers`:[{`name`:`a`,`image`:`app:1`}]}}"""
+                                    .formatted(policy)));
+            awaitPod(policy, PodStates::ready);
+        }
+        runtime.nextAddress = "10.244.7.2";
+
+        changePodRange();
+
+        var status = awaitPod("Never", PodStates::finished).getStatus();
+        assertEquals("Failed", status.getPhase());
+        assertTrue(
+                status.getConditions().stream()
+                        .anyMatch(one -> one.getType().equals("DisruptionTarget")));
+        awaitPod(
+                "OnFailure",
+                pod -> PodStates.ready(pod) && "10.244.7.2".equals(pod.getStatus().getPodIP()));
     }
 
     @Test
