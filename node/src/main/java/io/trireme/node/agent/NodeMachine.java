@@ -36,6 +36,7 @@ public final class NodeMachine {
 
     private static final Pattern MOUNTINFO_ESCAPE = Pattern.compile("\\\\([0-7]{3})");
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(10);
+    private static final int REMOVAL_ROUNDS_MAX = 20;
 
     private final AgentConfig config;
     private final Commands commands = new Commands();
@@ -65,16 +66,10 @@ public final class NodeMachine {
         if (!config.runs(AgentConfig.Part.KUBELET)) {
             return;
         }
-        var _ =
-                withRuntime(
-                        runtime -> {
-                            var sandboxes = podSandboxes(runtime);
-                            for (var sandbox : sandboxes) {
-                                runtime.stopSandbox(sandbox.getId());
-                                runtime.removeSandbox(sandbox.getId());
-                            }
-                            return sandboxes;
-                        });
+        if (!withRuntime(NodeMachine::removeSandboxes)) {
+            throw new IOException(
+                    "pod sandboxes keep appearing; stop the kubelet that starts them");
+        }
         Path logs = config.kubelet().podLogsDirectory();
         if (Files.isDirectory(logs)) {
             try (var pods =
@@ -89,6 +84,27 @@ public final class NodeMachine {
         if (config.kubelet().policy().shutdown().gracePeriod().isPositive()) {
             Files.deleteIfExists(Logind.DROP_IN);
         }
+    }
+
+    /** Returns whether none is left. A list that is too large for the runtime comes in parts. */
+    static boolean removeSandboxes(ContainerRuntime runtime) throws InterruptedException {
+        for (int round = 0; round < REMOVAL_ROUNDS_MAX; round++) {
+            var sandboxes =
+                    runtime.sandboxes(Map.of()).stream().filter(NodeMachine::isPodOrProbe).toList();
+            if (sandboxes.isEmpty()) {
+                return true;
+            }
+            for (var sandbox : sandboxes) {
+                runtime.stopSandbox(sandbox.getId());
+                runtime.removeSandbox(sandbox.getId());
+            }
+        }
+        return false;
+    }
+
+    private static boolean isPodOrProbe(Cri.PodSandbox sandbox) {
+        return sandbox.containsLabels(RuntimeLabels.POD_UID)
+                || sandbox.containsLabels(RuntimeLabels.SANDBOX_PROBE);
     }
 
     public void removeCgroups() throws IOException, InterruptedException {

@@ -37,6 +37,9 @@ public final class RuntimeLabels {
     /** Present on sidecars, which stop last. */
     public static final String SIDECAR = "trireme.io/sidecar";
 
+    /** The only label of the sandbox that tests whether the node can start one. */
+    public static final String SANDBOX_PROBE = "trireme.io/sandbox-probe";
+
     private RuntimeLabels() {}
 
     /** Whether only the kubelet may set this annotation. */

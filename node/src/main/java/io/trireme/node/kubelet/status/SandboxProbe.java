@@ -3,6 +3,7 @@ package io.trireme.node.kubelet.status;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.HealthTracker;
 
@@ -26,7 +27,7 @@ final class SandboxProbe {
     private static final String NAME = "trireme-sandbox-probe";
 
     /** Without a pod's labels, no pod worker adopts the sandbox. */
-    private static final Map<String, String> LABELS = Map.of("trireme.io/sandbox-probe", "true");
+    private static final Map<String, String> LABELS = Map.of(RuntimeLabels.SANDBOX_PROBE, "true");
 
     private static final Duration FAILURE_TOLERANCE = Duration.ofSeconds(30);
 

@@ -5,14 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.cgroup.CgroupPaths;
 import io.trireme.node.task.HealthTracker.Health;
 import io.trireme.node.task.HealthTracker.State;
 
 import org.junit.jupiter.api.Test;
 
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 final class SandboxProbeTest {
     private final List<String> sandboxes = new ArrayList<>();
@@ -84,5 +87,15 @@ final class SandboxProbeTest {
     @Test
     void restartedAgentProbesIfTheNodeHasTheCondition() throws Exception {
         assertEquals(State.HEALTHY, sync(0, true).state());
+    }
+
+    @Test
+    void probeRunsInTheCgroupOfAllPodsUnderEitherDriver() {
+        assertEquals(
+                CgroupPaths.ofAllPods().stream().map(path -> "/" + path).sorted().toList(),
+                Stream.of(false, true)
+                        .map(systemd -> SandboxProbe.config(systemd, true, "u", Path.of("logs")))
+                        .map(config -> config.getLinux().getCgroupParent())
+                        .toList());
     }
 }
