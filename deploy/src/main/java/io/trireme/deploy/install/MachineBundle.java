@@ -140,12 +140,13 @@ public final class MachineBundle {
     }
 
     private static BundleItem journal(String name, String selector) {
-        return BundleItem.ofCommand(
+        return BundleItem.ofReversedLog(
                 "logs/" + name + ".log",
                 List.of(
                         "journalctl",
                         selector,
                         "--lines=10000",
+                        "--reverse",
                         "--output=short-iso-precise",
                         "--no-pager"));
     }

@@ -22,6 +22,9 @@ public record BundleItem(String name, Source source) {
 
     static final int BYTES_MAX = 4 << 20;
 
+    private static final String OMITTED = "[earlier lines omitted]\n";
+    private static final int LOG_BYTES_MAX = BYTES_MAX - OMITTED.length();
+
     /** A reader of the item's text. It is interrupted at the bundle's deadline. */
     @FunctionalInterface
     public interface Source {
@@ -43,6 +46,22 @@ public record BundleItem(String name, Source source) {
         return new BundleItem(name, () -> run(command));
     }
 
+    /** The last entries, in order of time, of a log that a program prints newest first. */
+    public static BundleItem ofReversedLog(String name, List<String> command) {
+        return new BundleItem(name, () -> oldestFirst(run(command)));
+    }
+
+    /** The further lines of an entry are indented. Redaction needs the original order. */
+    static String oldestFirst(String log) {
+        byte[] bytes = log.getBytes(UTF_8);
+        String kept = log;
+        if (bytes.length > LOG_BYTES_MAX) {
+            kept = new String(bytes, 0, LOG_BYTES_MAX, UTF_8);
+            kept = kept.substring(0, kept.lastIndexOf('\n') + 1) + OMITTED;
+        }
+        return String.join("\n", List.of(kept.split("\n(?! )")).reversed()) + "\n";
+    }
+
     /** Runs a program. Its exit code is a failure only if it has printed no result. */
     public static String run(List<String> command) throws InterruptedException {
         var result = new Commands(List.of(), Map.of(), BYTES_MAX + 1).execute(command, "", TIMEOUT);
@@ -53,14 +72,12 @@ public record BundleItem(String name, Source source) {
     }
 
     private static String tail(Path file) throws IOException {
-        String mark = "[earlier lines omitted]\n";
-        int limit = BYTES_MAX - mark.length();
         try (var in = Files.newInputStream(file)) {
-            long skipped = Math.max(0, Files.size(file) - limit);
+            long skipped = Math.max(0, Files.size(file) - LOG_BYTES_MAX);
             in.skipNBytes(skipped);
-            String text = new String(in.readNBytes(limit), UTF_8);
+            String text = new String(in.readNBytes(LOG_BYTES_MAX), UTF_8);
             // Drop the partial line: half a credential would not be recognized.
-            return skipped == 0 ? text : text.replaceFirst("[^\n]*\n?", mark);
+            return skipped == 0 ? text : text.replaceFirst("[^\n]*\n?", OMITTED);
         }
     }
 }

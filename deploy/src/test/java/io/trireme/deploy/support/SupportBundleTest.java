@@ -74,6 +74,15 @@ final class SupportBundleTest {
         assertEquals("first\n[later lines omitted]\n", files.get("text"));
     }
 
+    @Test
+    void largeJournalKeepsItsNewestEntriesInOrder() {
+        String newest = "c\nb\n  more\n";
+        assertEquals("b\n  more\nc\n", BundleItem.oldestFirst(newest));
+        assertEquals(
+                "[earlier lines omitted]\nb\n  more\nc\n",
+                BundleItem.oldestFirst(newest + "é".repeat(BundleItem.BYTES_MAX / 2)));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -83,6 +92,9 @@ final class SupportBundleTest {
                 "{\"password\": \"a hunter2\"}",
                 "{\\\"token\\\":\\\"hunter2\\\"}",
                 "AWS_SECRET_ACCESS_KEY=hunter2",
+                "SECRET_KEY=hunter2",
+                "password = hunter2",
+                "privateKey:  hunter2",
                 "/blob?X-Amz-Signature=hunter2&a=b",
                 "Env:[A=b C=hunter2]",
                 "hunter2=\n-----END PRIVATE KEY-----",
