@@ -15,8 +15,10 @@ import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDR;
+import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.api.pem.Pem;
 import io.trireme.api.pod.Amounts;
 import io.trireme.client.ApiCall;
@@ -407,6 +409,20 @@ final class AgentIT {
             try (var agent = open(config("rotated", NO_TOKEN, server.address()), 340)) {
                 var informer = agent.context().informers().informer(Service.class);
                 await().atMost(LIMIT).until(() -> !storedCertificate().equals(first));
+                var recorded = List.of(first.getNotBefore().toInstant().toString());
+                assertTrue(
+                        admin
+                                .resource(CertificateSigningRequest.class)
+                                .list("", new ListOptions("", "", 0, ""))
+                                .items()
+                                .stream()
+                                .map(CertificateSigningRequest::getSpec)
+                                .filter(spec -> spec.getUsername().equals("system:node:rotated"))
+                                .anyMatch(
+                                        spec ->
+                                                recorded.equals(
+                                                        spec.getExtra()
+                                                                .get(NodeClaim.ISSUED_EXTRA))));
                 assertWatchDelivers(informer, "after-rotation");
                 server.kill();
                 await().atMost(LIMIT)
@@ -421,6 +437,10 @@ final class AgentIT {
         join("expired").close();
         register("expired");
         var first = storedCertificate();
+        var access = new AgentAccess(data, "expired");
+        assertTrue(access.findUnexpiredTls(Instant.now()).isPresent());
+        assertTrue(
+                access.findUnexpiredTls(first.getNotAfter().toInstant().plusSeconds(1)).isEmpty());
         var failure =
                 assertThrows(
                         AgentConfigException.class,
@@ -491,11 +511,15 @@ final class AgentIT {
 
             deleteNode("taken");
             awaitRevoked(first);
+            assertTrue(
+                    NodeClaim.isRevocation(
+                            assertThrows(ApiClientException.class, first::requireReady).status()));
             first.deleteOwnNode();
             join("taken").close();
             register("taken");
             try (var second = asNode("taken")) {
                 assertFalse(second.isRevoked());
+                second.requireReady();
             }
             assertTrue(first.isRevoked());
         }

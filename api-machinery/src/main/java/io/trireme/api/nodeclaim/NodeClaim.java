@@ -3,6 +3,7 @@ package io.trireme.api.nodeclaim;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.text.Sha256;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -31,6 +32,12 @@ public record NodeClaim(Instant validFrom, Instant lastIssued, String nodeUid, S
 
     /** On the CSR of an agent without a kubelet: the kubelet's certificate must stay valid. */
     public static final String SHARED_ANNOTATION = "trireme.io/beside-kubelet";
+
+    /** In a CSR's {@code spec.extra}: the {@code notBefore} of the certificate that sent it. */
+    public static final String ISSUED_EXTRA = "trireme.io/certificate-not-before";
+
+    /** The age of a new certificate. All issuers must use it, or their times cannot be compared. */
+    public static final Duration BACKDATE = Duration.ofMinutes(5);
 
     /** The reason with which a CSR for another machine's name is denied. */
     public static final String NAME_IN_USE = "NodeNameInUse";

@@ -1,5 +1,6 @@
 package io.trireme.apiserver.chain;
 
+import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiRequest;
@@ -10,7 +11,9 @@ import io.trireme.serving.ClientCertificates;
 
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The step that identifies the caller: by client certificate, then by bearer token. Invalid
@@ -37,10 +40,7 @@ final class Authentication {
     }
 
     User authenticate(ApiRequest request) throws InterruptedException {
-        var user = certificates.find(request, clock.instant());
-        user.flatMap(NodeIdentity::findName)
-                .ifPresent(
-                        node -> revocation.check(node, request.clientCertificate().orElseThrow()));
+        var user = certificates.find(request, clock.instant()).map(one -> checkNode(one, request));
         var token = bearerToken(request);
         if (user.isEmpty() && token.isPresent()) {
             user = tokens.find(token.get());
@@ -54,6 +54,23 @@ final class Authentication {
             throw new ApiStatusException(UNAUTHORIZED);
         }
         return User.ANONYMOUS;
+    }
+
+    /** Rejects a revoked node. Its CSR records the certificate, so the signer can check again. */
+    private User checkNode(User user, ApiRequest request) {
+        Optional<String> node = NodeIdentity.findName(user);
+        if (node.isEmpty()) {
+            return user;
+        }
+        var certificate = request.clientCertificate().orElseThrow();
+        revocation.check(node.get(), certificate);
+        if (!request.path().contains("/certificatesigningrequests")) {
+            return user;
+        }
+        var extra = new TreeMap<>(user.extra());
+        extra.put(
+                NodeClaim.ISSUED_EXTRA, List.of(certificate.getNotBefore().toInstant().toString()));
+        return new User(user.name(), user.uid(), user.groups(), extra);
     }
 
     /** Other schemes, and an empty token, are as if nothing had been sent. */

@@ -82,6 +82,15 @@ record NodeClaimPlan(NodeClaim stored, String nodeUid, String kubeletVersion, In
         if (request.renewal()) {
             return Optional.of(NodeClaim.revocation(request.node()).message());
         }
+        // A replaced agent retries by itself, and must not revoke its replacement.
+        if (!isFree()
+                && request.mayTakeOver()
+                && !request.shared()
+                && request.credentialTime().isPresent()) {
+            return Optional.of(
+                    "another machine has replaced this one as node %s; to take the name back, delete agent/kubelet-client.pem in the agent's data directory and restart the agent"
+                            .formatted(request.node()));
+        }
         return isFree() || request.mayTakeOver()
                 ? Optional.empty()
                 : Optional.of(

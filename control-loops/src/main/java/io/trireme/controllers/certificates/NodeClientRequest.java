@@ -7,6 +7,7 @@ import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.api.pod.Timestamps;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 import javax.security.auth.x500.X500Principal;
@@ -45,8 +46,7 @@ record NodeClientRequest(
         var subject = new X500Principal("CN=" + user + ",O=system:nodes");
         Optional<Instant> credentialTime =
                 renewal
-                        ? Timestamps.parse(metadata.getCreationTimestamp())
-                                .map(sent -> sent.minus(SigningPlan.BACKDATE))
+                        ? findSenderTime(request)
                         : KeyProof.verify(spec.getRequest(), metadata.getAnnotations(), casPem)
                                 .filter(
                                         previous ->
@@ -60,5 +60,15 @@ record NodeClientRequest(
                         credentialTime,
                         spec.getGroups().contains(NodeClaim.tokenGroup(node)),
                         metadata.getAnnotations().containsKey(NodeClaim.SHARED_ANNOTATION)));
+    }
+
+    /** A server of an older release records no certificate, so the CSR's own age is the limit. */
+    private static Optional<Instant> findSenderTime(CertificateSigningRequest request) {
+        List<String> recorded =
+                request.getSpec().getExtra().getOrDefault(NodeClaim.ISSUED_EXTRA, List.of());
+        return recorded.isEmpty()
+                ? Timestamps.parse(request.getMetadata().getCreationTimestamp())
+                        .map(sent -> sent.minus(SigningPlan.BACKDATE))
+                : Timestamps.parse(recorded.getFirst());
     }
 }

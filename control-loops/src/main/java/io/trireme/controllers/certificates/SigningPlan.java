@@ -1,6 +1,7 @@
 package io.trireme.controllers.certificates;
 
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
+import io.trireme.api.nodeclaim.NodeClaim;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +23,7 @@ sealed interface SigningPlan {
     Duration LIFETIME_MIN = Duration.ofMinutes(10);
 
     /** Certificates are valid since so long ago, for clients whose clock is late. */
-    Duration BACKDATE = Duration.ofMinutes(5);
+    Duration BACKDATE = NodeClaim.BACKDATE;
 
     /** Shorter lives do not end earlier for having begun earlier. */
     Duration SHORT = Duration.ofHours(8);

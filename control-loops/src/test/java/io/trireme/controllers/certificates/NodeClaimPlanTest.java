@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 final class NodeClaimPlanTest {
     private static final Instant JOINED = Instant.parse("2026-01-01T00:00:00Z");
@@ -79,6 +80,39 @@ final class NodeClaimPlanTest {
         assertFalse(
                 new NodeClaimPlan(BOUND, "uid", AGENT, NOW).afterSigning(renewal).revokes(JOINED));
         assertTrue(new NodeClaimPlan(BOUND, "", "", NOW).findObjection(renewal).isPresent());
+    }
+
+    @Test
+    void renewalIsJudgedByTheCertificateThatSentIt() {
+        var request = TestRequests.request("kubelet-client", "kube-apiserver-client-kubelet");
+        request.getMetadata().setUid("a");
+        request.getMetadata().setCreationTimestamp(NOW.toString());
+        request.getSpec().setUsername("system:node:n1");
+        var plan = new NodeClaimPlan(BOUND, "uid", AGENT, NOW);
+        BooleanSupplier denied =
+                () ->
+                        plan.findObjection(NodeClientRequest.find(request, "").orElseThrow())
+                                .isPresent();
+        assertFalse(denied.getAsBoolean(), "sent through an older server");
+        request.getSpec().setExtra(Map.of(NodeClaim.ISSUED_EXTRA, List.of(JOINED.toString())));
+        assertFalse(denied.getAsBoolean());
+        request.getSpec()
+                .setExtra(
+                        Map.of(NodeClaim.ISSUED_EXTRA, List.of(JOINED.minusSeconds(1).toString())));
+        assertTrue(denied.getAsBoolean());
+    }
+
+    @Test
+    void replacedAgentCannotRevokeItsReplacementWithItsToken() {
+        var revoked = Optional.of(JOINED.minusSeconds(1));
+        var replaced = new NodeClientRequest("a", "n", false, revoked, true, false);
+        var besideKubelet = new NodeClientRequest("a", "n", false, revoked, true, true);
+        var plan = new NodeClaimPlan(BOUND, "uid", AGENT, NOW);
+        assertTrue(plan.findObjection(replaced).orElseThrow().contains("has replaced this one"));
+        assertEquals(Optional.empty(), plan.findObjection(besideKubelet));
+        assertEquals(Optional.empty(), plan.findObjection(join("b", true)));
+        assertEquals(
+                Optional.empty(), new NodeClaimPlan(BOUND, "", "", NOW).findObjection(replaced));
     }
 
     @Test

@@ -315,13 +315,13 @@ public final class Machine implements AutoCloseable {
                 waiter.get(
                         "the node's certificate",
                         () ->
-                                access.findTls()
+                                access.findUnexpiredTls(now())
                                         .orElseThrow(
                                                 () ->
                                                         new Waiter.NotYetException(
-                                                                "the agent has not joined")));
+                                                                "the agent has no valid one")));
         try (var node = new JoinClient(serversOf(agent), tls)) {
-            waiter.until("the node", () -> requireNode(node.api(), agent, access));
+            waiter.until("the node", () -> requireNode(node, agent, access));
         }
     }
 
@@ -359,13 +359,20 @@ public final class Machine implements AutoCloseable {
         return !agent.runs(AgentConfig.Part.NETWORK);
     }
 
-    private static void requireNode(ApiClient api, AgentConfig agent, AgentAccess access)
+    private static void requireNode(JoinClient node, AgentConfig agent, AgentAccess access)
             throws IOException, InterruptedException {
         if (!agent.runs(AgentConfig.Part.KUBELET)) {
+            // Any request fails if the certificate is revoked.
+            node.requireReady();
             return;
         }
         NodeCondition ready =
-                api.resource(Node.class).find("", agent.nodeName()).map(Node::getStatus).stream()
+                node
+                        .api()
+                        .resource(Node.class)
+                        .find("", agent.nodeName())
+                        .map(Node::getStatus)
+                        .stream()
                         .flatMap(status -> status.getConditions().stream())
                         .filter(condition -> condition.getType().equals("Ready"))
                         .findAny()

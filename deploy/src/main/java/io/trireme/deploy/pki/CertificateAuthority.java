@@ -2,6 +2,7 @@ package io.trireme.deploy.pki;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.deploy.config.ConfigException;
 
 import org.bouncycastle.asn1.DEROctetString;
@@ -49,8 +50,8 @@ import java.util.stream.Collectors;
 
 /**
  * A certificate authority in two files, {@code NAME.crt} and {@code NAME.key}. Certificates are
- * valid from an hour before now, so that clocks may differ, and live ten years (an authority) or
- * one year (what it signs).
+ * valid from an hour before now (a node's from five minutes), so that clocks may differ, and live
+ * ten years (an authority) or one year (what it signs).
  */
 public final class CertificateAuthority {
     private static final int RSA_BITS = 2048;
@@ -260,7 +261,13 @@ public final class CertificateAuthority {
         var name = new X500NameBuilder().addRDN(BCStyle.CN, commonName).build();
         try {
             var extensions = new JcaX509ExtensionUtils();
-            var builder = newBuilder(name, name, pair, now, AUTHORITY_LIFETIME);
+            var builder =
+                    newBuilder(
+                            name,
+                            name,
+                            pair,
+                            now.minus(CLOCK_SKEW_MAX),
+                            now.plus(AUTHORITY_LIFETIME));
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
             builder.addExtension(
                     Extension.keyUsage,
@@ -280,7 +287,17 @@ public final class CertificateAuthority {
         try {
             var extensions = new JcaX509ExtensionUtils();
             var issuer = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
-            var builder = newBuilder(issuer, nameOf(subject), pair, now, CERTIFICATE_LIFETIME);
+            Duration backdate =
+                    subject.organizations().contains("system:nodes")
+                            ? NodeClaim.BACKDATE
+                            : CLOCK_SKEW_MAX;
+            var builder =
+                    newBuilder(
+                            issuer,
+                            nameOf(subject),
+                            pair,
+                            now.minus(backdate),
+                            now.plus(CERTIFICATE_LIFETIME));
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
             builder.addExtension(Extension.extendedKeyUsage, false, purposesOf(subject));
@@ -317,12 +334,12 @@ public final class CertificateAuthority {
     }
 
     private static JcaX509v3CertificateBuilder newBuilder(
-            X500Name issuer, X500Name subject, KeyPair pair, Instant now, Duration lifetime) {
+            X500Name issuer, X500Name subject, KeyPair pair, Instant notBefore, Instant notAfter) {
         return new JcaX509v3CertificateBuilder(
                 issuer,
                 newSerial(),
-                Date.from(now.minus(CLOCK_SKEW_MAX)),
-                Date.from(now.plus(lifetime)),
+                Date.from(notBefore),
+                Date.from(notAfter),
                 subject,
                 pair.getPublic());
     }

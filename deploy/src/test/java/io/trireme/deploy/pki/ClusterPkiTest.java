@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.apiserver.tokens.TokenKeys;
 import io.trireme.deploy.config.ConfigException;
 
@@ -217,6 +218,12 @@ final class ClusterPkiTest {
                                         folder.resolve(name + ".key"),
                                         now))
                 .getMessage();
+    }
+
+    @Test
+    void nodeCertificateIsBackdatedLikeItsClaim() throws IOException {
+        var issued = PemFiles.readCertificate(open(NOW).issueNode("n").certificate());
+        assertEquals(NOW.minus(NodeClaim.BACKDATE), issued.getNotBefore().toInstant());
     }
 
     @Test

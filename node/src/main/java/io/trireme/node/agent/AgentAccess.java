@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,6 +48,14 @@ public final class AgentAccess {
         Path file = state.resolve(NodeCertificate.client(nodeName).fileName());
         return Files.exists(file)
                 ? Optional.of(mutualTls(state.resolve("ca.crt"), file, file))
+                : Optional.empty();
+    }
+
+    /** As {@link #findTls}, but also empty until the agent has replaced an expired certificate. */
+    public Optional<SSLContext> findUnexpiredTls(Instant now) throws IOException {
+        Path file = state.resolve(NodeCertificate.client(nodeName).fileName());
+        return Files.exists(file) && !Credential.parse(Files.readAllBytes(file)).isExpired(now)
+                ? findTls()
                 : Optional.empty();
     }
 
