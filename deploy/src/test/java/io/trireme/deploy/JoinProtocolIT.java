@@ -208,9 +208,10 @@ final class JoinProtocolIT {
                                         () -> stranger.check(token, machine("taken", ""))));
         var reinstalled = new JoinApi.Machine("taken", "192.0.2.99", false, "");
         assertRejected(409, "token create --node taken", () -> stranger.check(token, reinstalled));
-        assertFalse(
-                stranger.check(create("--worker", "--node=taken"), reinstalled)
-                        .allowedDestination());
+        var checked = stranger.check(create("--worker", "--node=taken"), reinstalled);
+        assertFalse(checked.allowedDestination());
+        assertTrue(checked.nodeExists());
+        assertFalse(stranger.check(token, machine("free", "")).nodeExists());
         assertFalse(stranger.check(token, machine("free", "")).allowedDestination());
     }
 

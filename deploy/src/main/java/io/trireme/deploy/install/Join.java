@@ -34,6 +34,9 @@ public final class Join {
     /** Whether the cluster may have this machine as a member because of this run. */
     private boolean askedToAdd;
 
+    /** Whether the Node is older than this run, which then must not delete it. */
+    private boolean nodeExisted;
+
     /**
      * @param through a server of the cluster, or a load balancer
      */
@@ -108,6 +111,7 @@ public final class Join {
             Instant sent = machine.now();
             var checked = machine.waiter().get("the cluster", () -> cluster.check(token, request));
             Instant received = machine.now();
+            nodeExisted = checked.nodeExists();
             Optional<ServerSetup> setup = Optional.empty();
             Optional<ServerConfig> server = Optional.empty();
             if (spec.server()) {
@@ -210,7 +214,7 @@ public final class Join {
             machine.services().start(Service.SERVER);
         }
         machine.services().remove(Service.AGENT);
-        Optional<NodeRemoval> node = NodeRemoval.find(machine);
+        Optional<NodeRemoval> node = nodeExisted ? Optional.empty() : NodeRemoval.find(machine);
         if (node.isPresent()) {
             try (var removal = node.get()) {
                 removal.deleteNode(waiter);

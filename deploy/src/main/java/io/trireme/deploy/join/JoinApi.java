@@ -47,8 +47,17 @@ public final class JoinApi {
     /**
      * @param timeMillis the server's clock
      * @param allowedDestination whether the server may connect to the machine's kubelet
+     * @param nodeExists whether a Node has the machine's name; older servers omit it
      */
-    public record Checked(long timeMillis, boolean allowedDestination) {}
+    public record Checked(long timeMillis, boolean allowedDestination, Boolean nodeExists) {
+        public Checked {
+            nodeExists = Boolean.TRUE.equals(nodeExists);
+        }
+
+        public Checked(long timeMillis, boolean allowedDestination) {
+            this(timeMillis, allowedDestination, false);
+        }
+    }
 
     /**
      * All that a new server needs from the cluster.

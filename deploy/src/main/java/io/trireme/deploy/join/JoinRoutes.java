@@ -114,8 +114,9 @@ public final class JoinRoutes {
         IpAddress address =
                 IpAddress.findStrict(machine.address())
                         .orElseThrow(() -> badRequest("address is not an IP address"));
+        var existing = objects.find(new GroupResource("", "nodes"), "", machine.name());
         var taken =
-                objects.find(new GroupResource("", "nodes"), "", machine.name()).stream()
+                existing.stream()
                         .flatMap(node -> node.path("status").path("addresses").valueStream())
                         .filter(one -> one.path("type").asString("").equals("InternalIP"))
                         .map(one -> one.path("address").asString(""))
@@ -135,7 +136,8 @@ public final class JoinRoutes {
         return new Checked(
                 clock.millis(),
                 AllowedDestinations.of(config.outgoing().allowed())
-                        .allows(InetAddress.ofLiteral(address.canonical())));
+                        .allows(InetAddress.ofLiteral(address.canonical())),
+                existing.isPresent());
     }
 
     private ServerSetup setup(Machine machine, User user) throws IOException {
