@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.node.kubelet.image.BusyboxImages;
 import io.trireme.node.linux.Commands;
 
 import tools.jackson.core.JacksonException;
@@ -53,7 +54,7 @@ record ImageArchives(Path directory) {
     List<Path> all() throws IOException, InterruptedException {
         Path builtIn = Files.createDirectories(directory).resolve("busybox" + SUFFIX);
         if (Files.notExists(builtIn)) {
-            BusyboxImages.build(Prerequisites.program("busybox"), staging());
+            buildBuiltIn(Prerequisites.program("busybox"), staging());
             Durable.replace(staging(), builtIn);
         }
         var archives = new ArrayList<Path>();
@@ -62,6 +63,14 @@ record ImageArchives(Path directory) {
         }
         archives.sort(Comparator.comparingLong(file -> file.toFile().lastModified()));
         return archives;
+    }
+
+    static void buildBuiltIn(Path busybox, Path archive) throws IOException, InterruptedException {
+        try {
+            BusyboxImages.build(busybox, archive);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(e.getMessage(), e);
+        }
     }
 
     /**

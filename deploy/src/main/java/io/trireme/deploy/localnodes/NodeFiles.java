@@ -3,6 +3,7 @@ package io.trireme.deploy.localnodes;
 import io.trireme.deploy.cluster.AddressPlan;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.node.kubelet.image.BusyboxImages;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -41,7 +41,7 @@ final class ImageArchivesIT {
                 assertThrows(
                         ConfigException.class,
                         () ->
-                                BusyboxImages.build(
+                                ImageArchives.buildBuiltIn(
                                         Path.of("/bin/sh"), directory.resolve("image.tar")));
 
         assertTrue(

@@ -2,6 +2,7 @@ package io.trireme.node.cri;
 
 import io.trireme.node.cri.v1.Cri;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,9 @@ public interface ContainerRuntime {
      * versions fail with {@link CriException.Kind#UNIMPLEMENTED}.
      */
     void followEvents(Consumer<Cri.ContainerEventResponse> listener) throws InterruptedException;
+
+    /** The socket, for containerd's own client: CRI cannot import an image. */
+    Path socket();
 
     List<Cri.Image> images() throws InterruptedException;
 

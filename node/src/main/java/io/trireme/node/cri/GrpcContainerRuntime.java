@@ -233,6 +233,11 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
     }
 
     @Override
+    public Path socket() {
+        return socket;
+    }
+
+    @Override
     public List<Cri.Image> images() throws InterruptedException {
         return call(() -> imageService(READ_TIMEOUT).listImages(EMPTY)).getImagesList();
     }

@@ -23,6 +23,7 @@ public final class ImagePuller {
     private final ContainerRuntime runtime;
     private final ReferencedObjects references;
     private final NodeCredentials node;
+    private final BuiltInImages builtIn;
     private final Semaphore slots = new Semaphore(PARALLEL_PULLS_MAX, true);
 
     public ImagePuller(
@@ -30,6 +31,11 @@ public final class ImagePuller {
         this.runtime = runtime;
         this.references = references;
         this.node = node;
+        this.builtIn = new BuiltInImages(runtime);
+    }
+
+    public BuiltInImages builtIn() {
+        return builtIn;
     }
 
     Optional<Cri.Image> findPresent(String image) throws InterruptedException {
@@ -43,6 +49,9 @@ public final class ImagePuller {
      */
     Cri.Image pull(Pod pod, String image, Cri.PodSandboxConfig sandbox, EventRecorder events)
             throws InterruptedException {
+        if (BuiltInImages.NAMES.contains(image)) {
+            return builtIn.require(image);
+        }
         var request =
                 Cri.PullImageRequest.newBuilder()
                         .setImage(

@@ -90,7 +90,9 @@ final class PodSetup {
                             warning ->
                                     parts.events()
                                             .warning(pod, warning.reason(), warning.message()));
-            parts.runtime().runSandbox(sandboxConfig(pod, attempt, dns), runtimeHandler(pod));
+            parts.puller()
+                    .builtIn()
+                    .runSandbox(sandboxConfig(pod, attempt, dns), runtimeHandler(pod));
             reportIgnoredFields(pod);
             sandboxGate.reset();
             worker.signal();

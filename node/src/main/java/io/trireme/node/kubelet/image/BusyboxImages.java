@@ -1,8 +1,9 @@
-package io.trireme.deploy.localnodes;
+package io.trireme.node.kubelet.image;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 
 import io.trireme.api.text.Sha256;
-import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.node.linux.Commands;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -16,12 +17,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The two images that every local node has, built from the machine's static busybox so that a
- * cluster needs no registry. The same busybox always gives the same image IDs.
+ * The two images that every node can run, built from the machine's static busybox so that a cluster
+ * needs no registry. The same busybox always gives the same image IDs.
  */
-final class BusyboxImages {
-    static final String BUSYBOX = "localhost/trireme/busybox:1";
-    static final String PAUSE = "localhost/trireme/pause:1";
+public final class BusyboxImages {
+    public static final String BUSYBOX = "localhost/trireme/busybox:1";
+    public static final String PAUSE = "localhost/trireme/pause:1";
 
     /** Process 1 of a pod: {@code wait} reaps the orphans of a shared PID namespace. */
     private static final String PAUSE_SCRIPT =
@@ -34,14 +35,20 @@ final class BusyboxImages {
     /**
      * Writes both images into one archive in the format of {@code docker save}.
      *
-     * @throws ConfigException if busybox is not statically linked
+     * @throws IllegalArgumentException if busybox is not statically linked
      */
-    static void build(Path busybox, Path archive) throws IOException, InterruptedException {
+    public static void build(Path busybox, Path archive) throws IOException, InterruptedException {
         requireStatic(busybox);
-        Path work = archive.resolveSibling(archive.getFileName() + ".work");
-        if (Files.exists(work)) {
-            PrivateFolder.delete(work);
+        Path work = Files.createTempDirectory("trireme-images-");
+        try {
+            build(busybox, archive, work);
+        } finally {
+            MoreFiles.deleteRecursively(work, RecursiveDeleteOption.ALLOW_INSECURE);
         }
+    }
+
+    private static void build(Path busybox, Path archive, Path work)
+            throws IOException, InterruptedException {
         Path content = Files.createDirectories(work.resolve("content"));
         Path root = work.resolve("root");
         writeRoot(busybox, root);
@@ -57,7 +64,6 @@ final class BusyboxImages {
         manifest.add(image(PAUSE, pause, layer, content.resolve("pause.json")));
         Files.writeString(content.resolve("manifest.json"), manifest.toString());
         tar(content, archive);
-        PrivateFolder.delete(work);
     }
 
     private static void writeRoot(Path busybox, Path root)
@@ -90,7 +96,7 @@ final class BusyboxImages {
                         .execute(List.of("ldd", busybox.toString()), "", Duration.ofMinutes(1))
                         .exitCode()
                 == 0) {
-            throw new ConfigException(
+            throw new IllegalArgumentException(
                     busybox
                             + " is not statically linked; on Debian: apt-get install busybox-static");
         }
