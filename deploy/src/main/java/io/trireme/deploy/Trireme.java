@@ -4,6 +4,7 @@ import io.trireme.deploy.command.AgentCommand;
 import io.trireme.deploy.command.BalancerCommand;
 import io.trireme.deploy.command.CertificatesCommand;
 import io.trireme.deploy.command.ChaosCommand;
+import io.trireme.deploy.command.CheckCommand;
 import io.trireme.deploy.command.ConsoleCommand;
 import io.trireme.deploy.command.DownCommand;
 import io.trireme.deploy.command.ExplainCommand;
@@ -54,6 +55,7 @@ import java.util.Arrays;
             StatusCommand.class,
             ConsoleCommand.class,
             ExplainCommand.class,
+            CheckCommand.class,
             ChaosCommand.class,
             DownCommand.class,
             LogsCommand.class,

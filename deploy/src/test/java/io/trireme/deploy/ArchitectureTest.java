@@ -34,7 +34,7 @@ final class ArchitectureTest {
                     .layer("features")
                     .definedBy(
                             packages(
-                                    "address|backup|certificates|console|encryption|join|logging|loopback"),
+                                    "address|backup|certificates|check|console|encryption|join|logging|loopback"),
                             packages("memory|monitoring|roles|scheduling|status|store|virtualip"))
                     .layer("configuration")
                     .definedBy(packages("config|pki"))

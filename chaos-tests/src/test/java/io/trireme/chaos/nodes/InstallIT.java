@@ -65,6 +65,7 @@ final class InstallIT {
             var second = threads.submit(() -> succeed("node-2", joinServer));
             succeed(THIRD, joinServer);
             assertTrue(second.get().contains("Node node-2 is Ready."), second.get());
+            assertTrue(second.get().contains("Checking node node-2"), second.get());
         }
         System.out.printf("three Ready nodes after %.1f s%n", (System.nanoTime() - start) / 1e9);
     }
@@ -153,7 +154,9 @@ final class InstallIT {
         assertTrue(rejected.err().contains("cannot join a server"), rejected::describe);
         assertEquals("", succeed(THIRD, LEFTOVERS));
 
-        succeed(THIRD, joinWorker);
+        String joined = succeed(THIRD, joinWorker);
+        assertTrue(joined.endsWith("No check failed."), joined);
+        assertEquals("", succeed(THIRD, "ls /var/lib/trireme-agent/manifests"));
         assertEquals("node-1=True node-2=True node-3=True", nodes());
         assertEquals(List.of("node-1", "node-2"), voters());
         assertEquals("agent.env\ninstall.json", succeed(THIRD, "ls /etc/trireme"));

@@ -54,14 +54,22 @@ final class ClusterOptions {
                                 "trireme.launcher", home.resolve("trireme").toString())));
     }
 
+    private boolean isLocal() {
+        return folder != null || Files.exists(place().folder());
+    }
+
+    /** Whether this machine is a worker, and no local cluster exists or was named. */
+    boolean isWorker() {
+        return !isLocal() && MachineFiles.SYSTEM.isWorker();
+    }
+
     /** The configuration of this machine's server, unless a local cluster exists or was named. */
     Optional<Path> installedServer() {
-        boolean local = folder != null || Files.exists(place().folder());
-        if (!local && MachineFiles.SYSTEM.isWorker()) {
+        if (isWorker()) {
             throw new ConfigException("this machine is a worker; run this command on a server");
         }
         return Optional.of(MachineFiles.SYSTEM.serverConfig())
-                .filter(file -> !local && !Files.notExists(file));
+                .filter(file -> !isLocal() && !Files.notExists(file));
     }
 
     private static Path absolute(Path path) {

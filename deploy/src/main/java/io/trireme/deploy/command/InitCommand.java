@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.check.CheckReport;
 import io.trireme.deploy.install.Init;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.install.MachineSpec;
@@ -56,7 +57,12 @@ public final class InitCommand implements Callable<Integer> {
     @Mixin private MachineRun run;
 
     private record Report(
-            String name, String address, String kubeconfig, String joinServer, String joinWorker) {}
+            String name,
+            String address,
+            String kubeconfig,
+            String joinServer,
+            String joinWorker,
+            Optional<CheckReport> check) {}
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -105,7 +111,12 @@ public final class InitCommand implements Callable<Integer> {
                                     + MachineFiles.SYSTEM.recoveryKey()
                                     + " to a safe place off this machine: a restore from the backups needs it.");
                     return new Report(
-                            own.name(), own.address(), kubeconfig, join.server(), join.worker());
+                            own.name(),
+                            own.address(),
+                            kubeconfig,
+                            join.server(),
+                            join.worker(),
+                            run.checkNode(machine));
                 });
     }
 }

@@ -3,6 +3,7 @@ package io.trireme.deploy.command;
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.Names;
 import io.trireme.api.text.TextFiles;
+import io.trireme.deploy.check.CheckReport;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.install.Join;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Joins this machine to a cluster. */
@@ -56,7 +58,12 @@ public final class JoinCommand implements Callable<Integer> {
     @Mixin private MachineOptions options;
     @Mixin private MachineRun run;
 
-    private record Report(String name, String address, boolean server, boolean node) {}
+    private record Report(
+            String name,
+            String address,
+            boolean server,
+            boolean node,
+            Optional<CheckReport> check) {}
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -69,7 +76,12 @@ public final class JoinCommand implements Callable<Integer> {
                 machine -> {
                     MachineSpec own = options.spec(!agentOnly);
                     new Join(machine, own, server, parsed).run();
-                    return new Report(own.name(), own.address(), own.server(), own.agent());
+                    return new Report(
+                            own.name(),
+                            own.address(),
+                            own.server(),
+                            own.agent(),
+                            run.checkNode(machine));
                 });
     }
 

@@ -2,8 +2,11 @@ package io.trireme.deploy.command;
 
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
+import io.trireme.deploy.check.CheckReport;
+import io.trireme.deploy.check.ClusterCheck;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.install.Machine;
+import io.trireme.deploy.install.MachineCheck;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfigException;
 
@@ -15,9 +18,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 
 /** The options and the frame that {@code init}, {@code join} and {@code leave} have in common. */
 final class MachineRun {
@@ -51,6 +56,11 @@ final class MachineRun {
         } catch (ApiClientException | ApiUnreachableException e) {
             throw new IOException("a request to the cluster failed: " + e.getMessage(), e);
         }
+    }
+
+    Optional<CheckReport> checkNode(Machine machine) throws InterruptedException {
+        var check = new ClusterCheck(ClusterCheck.TIMEOUT_DEFAULT, new SecureRandom(), this::say);
+        return new MachineCheck(machine, check).afterInstall();
     }
 
     /** With {@code -o json}, the standard output is kept for the report. */

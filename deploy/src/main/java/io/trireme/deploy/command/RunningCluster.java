@@ -40,9 +40,15 @@ final class RunningCluster {
      * @throws io.trireme.deploy.config.ConfigException if the configuration is wrong
      */
     Optional<ServerConfig> server() {
-        return Optional.ofNullable(configuration)
-                .or(options::installedServer)
-                .map(file -> ServerConfig.load(file, List.of()));
+        return serverFile().map(file -> ServerConfig.load(file, List.of()));
+    }
+
+    Optional<Path> serverFile() {
+        return Optional.ofNullable(configuration).or(options::installedServer);
+    }
+
+    boolean isWorker() {
+        return configuration == null && options.isWorker();
     }
 
     /**

@@ -1,0 +1,178 @@
+package io.trireme.deploy.check;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.trireme.client.ApiClient;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.ListOptions;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.pki.ApiAccess;
+import io.trireme.node.agent.AgentConfig;
+import io.trireme.node.cri.GrpcContainerRuntime;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import javax.net.ssl.SSLContext;
+
+/** One run of {@code trireme check}. */
+public final class ClusterCheck {
+    public static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(1);
+
+    private final String name;
+    private final Timeouts timeouts;
+    private final Consumer<String> progress;
+
+    /**
+     * @param timeout for the checks of one node
+     */
+    public ClusterCheck(Duration timeout, RandomGenerator random, Consumer<String> progress) {
+        this.name = "trireme-check-%08x".formatted(random.nextInt());
+        this.timeouts = new Timeouts(timeout);
+        this.progress = progress;
+    }
+
+    /**
+     * Checks nodes with the administrator's certificate.
+     *
+     * @param names empty for all nodes that run containers
+     */
+    public CheckReport asAdmin(ApiAccess admin, List<String> names)
+            throws IOException, InterruptedException {
+        try (var transport = transport(List.of(admin.server()), admin.tls());
+                var exec = new PodExec(admin.server(), admin.tls())) {
+            var api = new ApiClient(transport);
+            var real =
+                    api.resource(Node.class)
+                            .list("", ListOptions.labels("!trireme.io/hollow"))
+                            .items();
+            return run(
+                    api,
+                    new NamespacePods(api, exec, name, timeouts),
+                    NodeSelection.of(real, names));
+        } catch (ApiClientException | ApiUnreachableException e) {
+            throw requestFailed(e);
+        }
+    }
+
+    /** Checks this machine's node with its own certificate. */
+    public CheckReport asNode(AgentConfig agent, List<URI> servers, SSLContext tls)
+            throws IOException, InterruptedException {
+        Path manifests =
+                agent.kubelet()
+                        .policy()
+                        .manifestDirectory()
+                        .orElseThrow(
+                                () ->
+                                        new ConfigException(
+                                                "this worker runs no static pods; run this command on a server"));
+        progress.accept(
+                "A worker can run only some checks. For all, run on a server: trireme check --node "
+                        + agent.nodeName());
+        var eventLoops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try (var transport = transport(servers, tls);
+                var runtime =
+                        GrpcContainerRuntime.open(agent.kubelet().runtimeSocket(), eventLoops)) {
+            var api = new ApiClient(transport);
+            Node node = api.resource(Node.class).require("", agent.nodeName());
+            return run(
+                    api,
+                    new ManifestPods(manifests, runtime, name, timeouts),
+                    new NodeSelection(List.of(node), Optional.empty()));
+        } catch (ApiClientException | ApiUnreachableException e) {
+            throw requestFailed(e);
+        } finally {
+            var _ = eventLoops.shutdownGracefully();
+        }
+    }
+
+    private CheckReport run(ApiClient api, CheckPods pods, NodeSelection nodes)
+            throws IOException, InterruptedException {
+        List<NodeCheck> all =
+                Stream.concat(nodes.checked().stream(), nodes.peer().stream())
+                        .map(node -> new NodeCheck(node, api, pods, timeouts))
+                        .toList();
+        List<NodeCheck> checked = all.subList(0, nodes.checked().size());
+        progress.accept(
+                "Checking %s with test pods."
+                        .formatted(
+                                checked.size() == 1
+                                        ? "node " + checked.getFirst().name()
+                                        : checked.size() + " nodes"));
+        try (var cleanup = new Cleanup(pods, progress)) {
+            cleanup.prepare();
+            Parallel.forEach(all.size(), index -> all.get(index).runLocal(index));
+            probeRing(
+                    all.stream().filter(node -> node.findings().passed(Check.POD_TO_POD)).toList());
+            Parallel.forEach(checked.size(), index -> checked.get(index).readConditions());
+        }
+        return CheckReport.of(
+                checked.stream().map(node -> node.findings().report(node.name())).toList());
+    }
+
+    /**
+     * Each node probes the next, so each has two links and the work grows only with their number.
+     */
+    private static void probeRing(List<NodeCheck> ring) throws InterruptedException {
+        if (ring.size() < 2) {
+            return;
+        }
+        var results = new ConcurrentHashMap<Integer, Map<Check, Optional<String>>>();
+        Parallel.forEach(ring.size(), i -> results.put(i, ring.get(i).probe(next(ring, i))));
+        for (Check check : List.of(Check.CROSS_NODE, Check.MTU)) {
+            var links =
+                    IntStream.range(0, ring.size())
+                            .filter(i -> results.get(i).containsKey(check))
+                            .mapToObj(
+                                    i ->
+                                            new Link(
+                                                    ring.get(i).name(),
+                                                    next(ring, i).name(),
+                                                    results.get(i).get(check)))
+                            .toList();
+            Map<String, Optional<String>> byNode = Link.byNode(links);
+            ring.stream()
+                    .filter(node -> byNode.containsKey(node.name()))
+                    .forEach(node -> node.findings().add(check, byNode.get(node.name())));
+        }
+        for (int i = 0; i < ring.size(); i++) {
+            Optional<String> failure =
+                    results.get(i).getOrDefault(Check.NODE_PORT, Optional.empty());
+            if (failure.isPresent()) {
+                next(ring, i)
+                        .findings()
+                        .fail(Check.NODE_PORT, "from " + ring.get(i).name() + ": " + failure.get());
+            }
+        }
+    }
+
+    private static NodeCheck next(List<NodeCheck> ring, int index) {
+        return ring.get((index + 1) % ring.size());
+    }
+
+    private HttpTransport transport(List<URI> servers, SSLContext tls) {
+        return new HttpTransport(
+                HttpTransportConfig.of(servers, tls)
+                        .withLimits(timeouts.retries(), timeouts.call(), timeouts.call()));
+    }
+
+    private static IOException requestFailed(RuntimeException cause) {
+        return new IOException(
+                "a request to the cluster failed: " + cause.getMessage() + "; see `trireme status`",
+                cause);
+    }
+}

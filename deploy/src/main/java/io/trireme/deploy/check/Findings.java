@@ -1,0 +1,49 @@
+package io.trireme.deploy.check;
+
+import com.google.common.base.Ascii;
+
+import io.trireme.deploy.check.CheckReport.Failure;
+import io.trireme.deploy.check.CheckReport.NodeReport;
+import io.trireme.deploy.check.CheckReport.Result;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The results of one node so far. A failure replaces a pass, and nothing replaces a failure. */
+final class Findings {
+    private static final int OBSERVED_CHARS_MAX = 1000;
+
+    private final Map<Check, Result> results = new EnumMap<>(Check.class);
+    private final Map<Check, Failure> failures = new EnumMap<>(Check.class);
+
+    Findings() {
+        Stream.of(Check.values()).forEach(check -> results.put(check, Result.skipped));
+    }
+
+    synchronized void pass(Check check) {
+        results.replace(check, Result.skipped, Result.passed);
+    }
+
+    synchronized void fail(Check check, String observed) {
+        // The text comes from a node and goes to a terminal.
+        String line = observed.replaceAll("[\\p{Cc}\\s]+", " ").strip();
+        results.put(check, Result.failed);
+        failures.putIfAbsent(
+                check, Diagnosis.of(check, Ascii.truncate(line, OBSERVED_CHARS_MAX, "...")));
+    }
+
+    void add(Check check, Optional<String> failure) {
+        failure.ifPresentOrElse(observed -> fail(check, observed), () -> pass(check));
+    }
+
+    synchronized boolean passed(Check check) {
+        return results.get(check) == Result.passed;
+    }
+
+    synchronized NodeReport report(String node) {
+        return new NodeReport(node, new EnumMap<>(results), List.copyOf(failures.values()));
+    }
+}

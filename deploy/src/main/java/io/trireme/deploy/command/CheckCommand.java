@@ -1,0 +1,100 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.check.CheckReport;
+import io.trireme.deploy.check.ClusterCheck;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.install.Machine;
+import io.trireme.deploy.install.MachineCheck;
+import io.trireme.deploy.pki.ApiAccess;
+import io.trireme.node.agent.AgentConfigException;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** Tests the cluster's nodes with real pods. */
+@Command(
+        name = "check",
+        description = {
+            "Tests every node with real pods, and names the likely cause of each failure.",
+            "Tries the pod network, Services, DNS, the API, logs, exec, volumes and memory limits. Exits with 1 if a check fails."
+        },
+        mixinStandardHelpOptions = true)
+public final class CheckCommand implements Callable<Integer> {
+    private static final Duration TIMEOUT_MIN = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT_MAX = Duration.ofMinutes(30);
+
+    @Spec private CommandSpec spec;
+    @Mixin private RunningCluster cluster;
+    @Mixin private ReportFormat format;
+
+    @Option(
+            names = "--node",
+            paramLabel = "NAME",
+            description = "check only this node; can be repeated")
+    private List<String> nodes = new ArrayList<>();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = TimeoutOption.Converter.class,
+            description = "how long the checks of a node may take, from 30s to 30m (default: 1m)")
+    private Duration timeout = ClusterCheck.TIMEOUT_DEFAULT;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (timeout.compareTo(TIMEOUT_MIN) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
+            throw new ParameterException(spec.commandLine(), "--timeout must be from 30s to 30m");
+        }
+        var check = new ClusterCheck(timeout, new SecureRandom(), this::progress);
+        CheckReport report =
+                nodes.isEmpty() && cluster.isWorker()
+                        ? checkWorker(check)
+                        : check.asAdmin(admin(), nodes);
+        var out = spec.commandLine().getOut();
+        if (format.isJson()) {
+            format.print(out, report);
+        } else {
+            out.println(report.text());
+            out.flush();
+        }
+        return report.passed() ? 0 : 1;
+    }
+
+    private CheckReport checkWorker(ClusterCheck check) throws IOException, InterruptedException {
+        try (var machine =
+                Machine.open(
+                        MachineRun::parseAgent, this::progress, timeout, InstantSource.system())) {
+            return new MachineCheck(machine, check).run();
+        } catch (AgentConfigException e) {
+            throw new ConfigException(e.getMessage(), e);
+        }
+    }
+
+    private ApiAccess admin() throws IOException {
+        Optional<ServerConfig> server = cluster.server();
+        if (server.isPresent()) {
+            return MachineCheck.adminOf(server.get());
+        }
+        var local = cluster.local();
+        return ApiAccess.of(local.layout().balancer(), local.admin());
+    }
+
+    private void progress(String line) {
+        spec.commandLine().getErr().println(line);
+        spec.commandLine().getErr().flush();
+    }
+}

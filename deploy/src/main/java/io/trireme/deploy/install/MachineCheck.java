@@ -1,0 +1,82 @@
+package io.trireme.deploy.install;
+
+import io.trireme.deploy.check.CheckReport;
+import io.trireme.deploy.check.ClusterCheck;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.ApiAccess;
+import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.node.agent.AgentAccess;
+import io.trireme.node.agent.AgentConfig;
+import io.trireme.node.agent.AgentConfig.Part;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+import javax.net.ssl.SSLContext;
+
+/** The check of this machine's node, with the credentials that the machine has. */
+public final class MachineCheck {
+    private static final List<Part> NEEDED =
+            List.of(Part.KUBELET, Part.NETWORK, Part.PROXY, Part.DNS);
+
+    private final Machine machine;
+    private final ClusterCheck check;
+
+    public MachineCheck(Machine machine, ClusterCheck check) {
+        this.machine = machine;
+        this.check = check;
+    }
+
+    /**
+     * The last step of {@code init} and {@code join}. It reports every failure, and throws none.
+     */
+    public Optional<CheckReport> afterInstall() throws InterruptedException {
+        String kept = "The installation is complete. Fix the cause, and run `trireme check`.";
+        try {
+            Optional<AgentConfig> agent = machine.findAgent();
+            if (agent.isEmpty()) {
+                return Optional.empty();
+            }
+            machine.report("");
+            if (!NEEDED.stream().allMatch(agent.get()::runs)) {
+                machine.report("Run `trireme check` once the agent's disabled parts are replaced.");
+                return Optional.empty();
+            }
+            CheckReport report = run();
+            machine.report(report.text() + (report.passed() ? "" : " " + kept));
+            return Optional.of(report);
+        } catch (IOException | RuntimeException e) {
+            machine.report(
+                    "warning: cannot check this node: "
+                            + Objects.toString(e.getMessage(), e.toString())
+                            + "\n"
+                            + kept);
+            return Optional.empty();
+        }
+    }
+
+    public CheckReport run() throws IOException, InterruptedException {
+        AgentConfig agent = machine.findAgent().orElseThrow();
+        Optional<ServerConfig> server = machine.findServer();
+        if (server.isPresent()) {
+            return check.asAdmin(adminOf(server.get()), List.of(agent.nodeName()));
+        }
+        SSLContext tls =
+                new AgentAccess(agent.dataDirectory(), agent.nodeName())
+                        .findTls()
+                        .orElseThrow(
+                                () ->
+                                        new ConfigException(
+                                                "this node has not joined; run `trireme join` again"));
+        return check.asNode(agent, Machine.serversOf(agent), tls);
+    }
+
+    public static ApiAccess adminOf(ServerConfig server) throws IOException {
+        return ApiAccess.of(
+                server.ownApi(),
+                ClusterPki.admin(server.pkiDir()).require("copy the operator's admin.* there"));
+    }
+}

@@ -1,0 +1,51 @@
+package io.trireme.deploy.check;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.trireme.deploy.config.ConfigException;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
+
+final class NodeSelectionTest {
+    private final List<Node> nodes =
+            List.of(node("a", "True"), node("b", "Unknown"), node("c", "True"));
+
+    @Test
+    void singleNodeGetsAHealthyPeer() {
+        assertEquals(
+                new NodeSelection(List.of(nodes.getFirst()), Optional.of(nodes.getLast())),
+                NodeSelection.of(nodes, List.of("a", "a")));
+    }
+
+    @Test
+    void allNodesIncludeThoseThatAreDown() {
+        assertEquals(
+                new NodeSelection(nodes, Optional.empty()), NodeSelection.of(nodes, List.of()));
+    }
+
+    @Test
+    void nothingToCheckIsAnError() {
+        assertThrows(ConfigException.class, () -> NodeSelection.of(nodes, List.of("d")));
+        assertThrows(ConfigException.class, () -> NodeSelection.of(List.of(), List.of()));
+    }
+
+    private static Node node(String name, String ready) {
+        return new NodeBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .endMetadata()
+                .withNewStatus()
+                .addNewCondition()
+                .withType("Ready")
+                .withStatus(ready)
+                .endCondition()
+                .endStatus()
+                .build();
+    }
+}
