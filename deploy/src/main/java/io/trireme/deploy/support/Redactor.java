@@ -27,7 +27,8 @@ final class Redactor {
                             "(?<![\\w.])([a-z0-9]{6}\\.)[a-z0-9]{16}(?:\\.[0-9a-f]{32,64}){0,2}(?!\\w)",
                             "(?i)(bearer |authorization\\W{1,5}basic )[\\w.~+/=-]{8,}",
                             "(://)[^/\\s]+(?=@)",
-                            "(?i)((?:password|passwd|token|secret|signature|(?:api|access|secret|private)[_-]?key)\\\\?\"?(?:\\h*+=\\h*+|:\\h*+))(?:\\\\?\"[^\"\\n]*\"?|'[^'\\n]*'?|[^\\s&,]+)",
+                            // A value after a telling name, except a leader's numeric fence token.
+                            "(?i)((?:password|passwd|token(?!\"?[=:]\"?(?:\\d{1,15}|null)[\",}\\s])|secret|signature|(?:api|access|secret|private)[_-]?key)\\\\?\"?(?:\\h*+=\\h*+|:\\h*+))(?:\\\\?\"[^\"\\n]*\"?|'[^'\\n]*'?|[^\\s&,]+)",
                             // containerd's debug log has the environment of containers.
                             "(\\bEnvs?:)[\\[(].*")
                     .map(Pattern::compile)

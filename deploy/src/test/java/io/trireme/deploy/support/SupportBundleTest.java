@@ -108,6 +108,7 @@ final class SupportBundleTest {
     @ValueSource(
             strings = {
                 "token-file: /etc/tokens.csv",
+                "{\"token\":12,\"a\":{\"token\":null}} token=\"12\"",
                 "bootstrap token abcdef has expired",
                 "https://192.0.2.1:6443/readyz",
                 "CA_HASH=sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef",
