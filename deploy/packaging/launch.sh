@@ -151,6 +151,15 @@ class_path() {
   echo "${path#:}"
 }
 
+# kubelet_name LIB JAVA: a link to Java named kubelet, so that an agent's command line can be run again as it is.
+# A package has one. A checkout gets one, unless it is read-only.
+kubelet_name() {
+  local link=${2%/*}/kubelet
+  [ "$link" -ef "$2" ] || link=${1%/*}/kubelet
+  [ "$link" -ef "$2" ] || ln -sfn "$2" "$link" 2>/dev/null || link=kubelet
+  echo "$link"
+}
+
 # launch HOME LIB AOT_DIRECTORY JAVA [JVM_OPTION...] -- [ARGUMENT...]
 launch() {
   local home=$1 lib=$2 aot=$3 java=() options=() option
@@ -163,7 +172,7 @@ launch() {
   while IFS= read -r option; do options+=("$option"); done < <(jvm_options "$command" "$aot")
   # Add-ons such as Longhorn look for a process named kubelet.
   local name=${java[0]} no_kubelet=' --disable[= ]([a-z-]+,)*kubelet'
-  [[ $command != agent || $* =~ $no_kubelet ]] || name=kubelet
+  [[ $command != agent || $* =~ $no_kubelet ]] || name=$(kubelet_name "$lib" "${java[0]}")
   exec -a "$name" "${java[@]}" "-Dtrireme.home=$home" "-Dtrireme.launcher=$home/trireme" "${options[@]}" \
     -cp "$(class_path "$command" "$lib")" io.trireme.deploy.Trireme "$@"
 }

@@ -43,6 +43,7 @@ lay_out() {
   done
   linked=$(runtime)
   cp -a "$linked" "$tree/runtime"
+  ln -s java "$tree/runtime/bin/kubelet"
   install -m 644 "$root/LICENSE" "$root"/{README,CHANGELOG,NOTICE,SECURITY}.md "$tree/"
   install -m 644 "$root"/deploy/three-nodes/*.{service,timer} "$tree/share/systemd/"
   install -m 644 "$root"/deploy/{three-nodes,examples}/*.yaml "$root"/deploy/three-nodes/*.json "$tree/share/examples/"

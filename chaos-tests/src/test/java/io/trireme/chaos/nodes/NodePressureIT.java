@@ -43,10 +43,8 @@ final class NodePressureIT {
         namespace = TestNamespace.create(nodes);
         Path commandLine =
                 Path.of("/proc/" + nodes.cluster().process(NODE + "-agent").pid() + "/cmdline");
-        String java = Files.readSymbolicLink(commandLine.resolveSibling("exe")).toString();
         agentCommand =
                 Stream.of(Files.readString(commandLine).split("\0"))
-                        .map(word -> word.equals("kubelet") ? java : word)
                         .filter(
                                 word ->
                                         !word.matches(

@@ -302,7 +302,9 @@ public final class NodeStatusReporter implements AutoCloseable {
             if (plan.config().cloud().external()) {
                 log.atWarn().log("the Node object was deleted; restart the agent to register it");
             } else {
-                log.atWarn().log("the Node object was deleted; it will be registered again");
+                log.atWarn()
+                        .log(
+                                "the Node object was deleted; it can be registered again only with a valid token");
             }
         }
     }
