@@ -46,7 +46,7 @@ public record AdmissionPlan(Node node, Amounts allocatable, List<Pod> others) {
         var victims =
                 new ArrayList<>(
                         others.stream().filter(other -> !PodPriority.isCritical(other)).toList());
-        if (!PodPriority.isCritical(pod)
+        if (!PodPriority.mayPreempt(pod)
                 || findFailedPredicate(pod).isPresent()
                 || without(victims).findRejection(pod).isPresent()) {
             return List.of();

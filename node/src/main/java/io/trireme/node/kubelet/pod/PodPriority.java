@@ -7,6 +7,9 @@ import io.trireme.api.pod.PodOrigin;
 
 /** The importance of a pod to its node. */
 public final class PodPriority {
+    /** The label of the objects that {@code trireme check} creates. */
+    public static final String CHECK_LABEL = "trireme.io/check";
+
     private static final int SYSTEM_CRITICAL = 2_000_000_000;
 
     private PodPriority() {}
@@ -25,6 +28,13 @@ public final class PodPriority {
 
     public static boolean isSystemCritical(Pod pod) {
         return of(pod) >= SYSTEM_CRITICAL;
+    }
+
+    /**
+     * A check's static pod cannot set {@code preemptionPolicy}: the API would reject its mirror.
+     */
+    static boolean mayPreempt(Pod pod) {
+        return isCritical(pod) && !pod.getMetadata().getLabels().containsKey(CHECK_LABEL);
     }
 
     /** A critical pod is never evicted, and is admitted under pressure. */

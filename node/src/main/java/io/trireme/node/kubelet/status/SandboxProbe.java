@@ -3,6 +3,7 @@ package io.trireme.node.kubelet.status;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
+import io.trireme.node.kubelet.image.BuiltInImages;
 import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.task.Deadline;
 import io.trireme.node.task.HealthTracker;
@@ -38,6 +39,7 @@ final class SandboxProbe {
     private static final int LEFTOVERS_MAX = 3;
 
     private final ContainerRuntime runtime;
+    private final BuiltInImages images;
     private final HealthTracker health = new HealthTracker(FAILURE_TOLERANCE);
     private Deadline pause = Deadline.now();
     private long handledFailures;
@@ -47,6 +49,7 @@ final class SandboxProbe {
 
     SandboxProbe(ContainerRuntime runtime) {
         this.runtime = runtime;
+        this.images = new BuiltInImages(runtime);
     }
 
     HealthTracker health() {
@@ -106,7 +109,7 @@ final class SandboxProbe {
             if (stuck.size() >= LEFTOVERS_MAX) {
                 throw stuck.getFirst();
             }
-            runtime.runSandbox(config, "");
+            images.runSandbox(config, "");
             health.succeeded();
             pause = Deadline.in(PAUSE_AFTER_SUCCESS);
         } catch (CriException e) {
@@ -124,6 +127,10 @@ final class SandboxProbe {
     private List<CriException> removeLeftovers() throws InterruptedException {
         var errors = new ArrayList<CriException>();
         for (var sandbox : runtime.sandboxes(LABELS)) {
+            // A pod's sandbox has the pod's labels, which can include the probe's.
+            if (sandbox.containsLabels(RuntimeLabels.POD_UID)) {
+                continue;
+            }
             try {
                 runtime.stopSandbox(sandbox.getId());
                 runtime.removeSandbox(sandbox.getId());

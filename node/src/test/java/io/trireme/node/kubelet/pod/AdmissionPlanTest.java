@@ -146,6 +146,18 @@ class AdmissionPlanTest {
     }
 
     @Test
+    void staticPodOfACheckPreemptsNothing() {
+        var others = List.of(requesting("2"));
+        var full = new AdmissionPlan(NODE, ALLOCATABLE, others);
+        Pod pod = requesting("1");
+        pod.getMetadata().setUid("a".repeat(32));
+        assertEquals(others, full.victimsFor(pod));
+
+        pod.getMetadata().setLabels(Map.of(PodPriority.CHECK_LABEL, "server-0"));
+        assertEquals(List.of(), full.victimsFor(pod));
+    }
+
+    @Test
     void overheadCountsAgainstTheNode() {
         Pod pod = requesting("500m");
         pod.getSpec().setOverhead(Map.of("cpu", new Quantity("1m")));

@@ -6,6 +6,8 @@ import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.cgroup.CgroupPaths;
+import io.trireme.node.kubelet.image.BusyboxImages;
+import io.trireme.node.kubelet.pod.RuntimeLabels;
 import io.trireme.node.task.HealthTracker.Health;
 import io.trireme.node.task.HealthTracker.State;
 
@@ -15,6 +17,8 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 final class SandboxProbeTest {
@@ -28,14 +32,24 @@ final class SandboxProbeTest {
                                     (_, method, arguments) ->
                                             respond(method.getName(), arguments[0].toString())));
     private boolean pluginMissing;
+    private boolean pauseMissing;
+    private Map<String, String> labels = Map.of();
     private int started;
 
     /** Like containerd, this keeps a sandbox whose network it cannot set up or tear down. */
     private Object respond(String call, String argument) {
         if (call.equals("sandboxes")) {
             return sandboxes.stream()
-                    .map(id -> Cri.PodSandbox.newBuilder().setId(id).build())
+                    .map(id -> Cri.PodSandbox.newBuilder().setId(id).putAllLabels(labels).build())
                     .toList();
+        }
+        if (call.equals("findImage")) {
+            pauseMissing = false;
+            return Optional.of(Cri.Image.getDefaultInstance());
+        }
+        if (pauseMissing) {
+            throw new CriException(
+                    CriException.Kind.OTHER, "Unknown", "cannot pull " + BusyboxImages.PAUSE);
         }
         if (call.equals("runSandbox")) {
             sandboxes.add("%064x".formatted(++started));
@@ -52,6 +66,21 @@ final class SandboxProbeTest {
     private Health sync(int podFailures, boolean reported) throws InterruptedException {
         probe.sync(podFailures, reported, Cri.PodSandboxConfig::getDefaultInstance);
         return probe.health().health();
+    }
+
+    @Test
+    void podWithTheProbesLabelKeepsItsSandbox() throws Exception {
+        labels = Map.of(RuntimeLabels.SANDBOX_PROBE, "true", RuntimeLabels.POD_UID, "uid");
+        sandboxes.add("pod");
+        sync(0, false);
+        assertEquals(List.of("pod"), sandboxes);
+    }
+
+    @Test
+    void probeRetriesOnceTheBuiltInSandboxImageIsPresent() throws Exception {
+        pauseMissing = true;
+        assertEquals(State.HEALTHY, sync(1, false).state());
+        assertEquals(1, started);
     }
 
     @Test
