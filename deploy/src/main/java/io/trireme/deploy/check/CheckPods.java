@@ -3,6 +3,7 @@ package io.trireme.deploy.check;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.trireme.client.ObjectKey;
+import io.trireme.node.kubelet.pod.PodPriority;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -11,7 +12,7 @@ import java.util.Optional;
 
 /** The way in which a run creates its pods and reaches into them. Closing it removes them. */
 interface CheckPods extends Closeable {
-    String LABEL = "trireme.io/check";
+    String LABEL = PodPriority.CHECK_LABEL;
 
     /** Creates what all pods need. */
     void prepare() throws IOException, InterruptedException;
@@ -22,7 +23,7 @@ interface CheckPods extends Closeable {
     /** Creates a NodePort Service for a pod, if the credentials allow that. */
     Optional<Service> expose(ObjectKey pod) throws InterruptedException;
 
-    /** A reason, beyond its status, why a pod has not started. */
+    /** A reason, beyond its status, why a pod has no sandbox at the end of its wait. */
     Optional<String> findObstacle(ObjectKey pod) throws InterruptedException;
 
     /** Whether logs can be read, and {@link #exec} goes through the API server and the kubelet. */

@@ -50,7 +50,11 @@ final class Diagnosis {
                             "the servers may not connect to the node's address",
                             "add the node's network to allowed-destinations on every server"),
                     new Symptom(
-                            "(Disk|Memory|PID)Pressure|OutOfpods",
+                            "OutOfpods",
+                            "the node is at its pod limit, so it could not be checked; it may be healthy",
+                            "make room for the check's two pods, or raise the node's pod limit"),
+                    new Symptom(
+                            "(Disk|Memory|PID)Pressure",
                             "the node is short of a resource",
                             "free that resource, or move pods to other nodes"),
                     new Symptom(

@@ -7,7 +7,6 @@ import io.trireme.client.json.ObjectCodec;
 import io.trireme.deploy.pki.DurableFile;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.v1.Cri;
-import io.trireme.node.task.Deadline;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +28,6 @@ final class ManifestPods implements CheckPods {
     private final ContainerRuntime runtime;
     private final String runName;
     private final Timeouts timeouts;
-    private final Deadline sandboxImageDue;
     private final List<Path> manifests = new ArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
     private boolean closed;
@@ -39,7 +37,6 @@ final class ManifestPods implements CheckPods {
         this.runtime = runtime;
         this.runName = runName;
         this.timeouts = timeouts;
-        this.sandboxImageDue = Deadline.in(timeouts.call());
     }
 
     @Override
@@ -79,9 +76,6 @@ final class ManifestPods implements CheckPods {
      */
     @Override
     public Optional<String> findObstacle(ObjectKey pod) throws InterruptedException {
-        if (!sandboxImageDue.passed()) {
-            return Optional.empty();
-        }
         Optional<String> image = runtime.findSandboxImage();
         boolean present =
                 image.isPresent()

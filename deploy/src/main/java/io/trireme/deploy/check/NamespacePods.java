@@ -16,6 +16,7 @@ import io.trireme.node.task.Deadline;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -106,13 +107,20 @@ final class NamespacePods implements CheckPods {
     @Override
     public Optional<String> findObstacle(ObjectKey pod) throws InterruptedException {
         var warnings = new ListOptions("", "type=Warning,involvedObject.name=" + pod.name(), 0, "");
-        return api.resource(Event.class).list(namespace, warnings).items().stream()
+        return findLastFailure(api.resource(Event.class).list(namespace, warnings).items());
+    }
+
+    static Optional<String> findLastFailure(List<Event> warnings) {
+        return warnings.stream()
                 .filter(
                         event ->
                                 event.getMessage() != null
                                         && String.valueOf(event.getReason()).startsWith("Failed"))
-                .map(Event::getMessage)
-                .findFirst();
+                .max(
+                        Comparator.comparing(
+                                Event::getLastTimestamp,
+                                Comparator.nullsFirst(Comparator.<String>naturalOrder())))
+                .map(event -> "last warning: " + event.getMessage());
     }
 
     @Override

@@ -129,20 +129,22 @@ final class NodeCheck {
             }
             Optional<String> failure = pod.flatMap(ProbePod::findFailure);
             if (failure.isEmpty()) {
-                failure = pods.findObstacle(key);
-            }
-            if (failure.isEmpty()) {
                 retries = Deadline.in(timeouts.retries());
             }
             if (deadline.passed() || retries.passed()) {
                 throw new IOException(
-                        failure.orElse(
-                                "the pod did not start within "
-                                        + timeouts.start().toSeconds()
-                                        + " s"));
+                        failure.isPresent() ? failure.get() : describeTimeout(key, pod));
             }
             deadline.sleep(Timeouts.POLL_PERIOD);
         }
+    }
+
+    private String describeTimeout(ObjectKey key, Optional<Pod> pod) throws InterruptedException {
+        String timeout = "the pod did not start within " + timeouts.start().toSeconds() + " s";
+        if (pod.filter(ProbePod::hasSandbox).isPresent()) {
+            return timeout;
+        }
+        return timeout + pods.findObstacle(key).map(obstacle -> "; " + obstacle).orElse("");
     }
 
     private void readLog() throws IOException, InterruptedException {

@@ -25,7 +25,7 @@ final class ProbePod {
             "trap 'exit 0' TERM; cat /www/name; echo; httpd -p %d -h /www || exit; sleep %d & wait"
                     .formatted(PORT, LIFETIME.toSeconds());
 
-    /** It requests nothing, so that a full node admits it. */
+    /** It requests nothing, so that any node below its pod limit has room for it. */
     private static final String MANIFEST =
             """
             {"apiVersion": "v1", "kind": "Pod", "metadata": {}, "spec": {
@@ -54,6 +54,14 @@ final class ProbePod {
         pod.getMetadata().setLabels(Map.of(CheckPods.LABEL, name));
         pod.getSpec().setNodeName(node);
         return pod;
+    }
+
+    static boolean hasSandbox(Pod pod) {
+        return pod.getStatus().getConditions().stream()
+                .anyMatch(
+                        condition ->
+                                "PodReadyToStartContainers".equals(condition.getType())
+                                        && "True".equals(condition.getStatus()));
     }
 
     /** The failure that a pod's status shows. */

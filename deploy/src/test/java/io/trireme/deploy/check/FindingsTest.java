@@ -29,6 +29,7 @@ final class FindingsTest {
                     START      | ErrImagePull: failed to resolve reference                          | upgrade
             START      | failed to find plugin "bridge" in path [/opt/cni/bin]              | bin_dir
             START      | the pod did not start within 30 s                                  | --timeout
+            START      | OutOfpods: Pod was rejected                                        | pod limit
             CONDITIONS | cannot listen on /10.96.0.10:53: Address already in use            | sport = :53
             CONDITIONS | Ready=Unknown: Kubelet stopped posting node status.                | start the agent
             LOGS       | 192.0.2.1 is not allowed (allowed-destinations)                    | allowed-destinations

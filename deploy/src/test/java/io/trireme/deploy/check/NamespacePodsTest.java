@@ -1,13 +1,17 @@
 package io.trireme.deploy.check;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 
 import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 final class NamespacePodsTest {
     @Test
@@ -15,6 +19,22 @@ final class NamespacePodsTest {
         assertTrue(isAbandoned("trireme-check-1", "2026-01-01T11:59:59Z"));
         assertFalse(isAbandoned("trireme-check-1", "2026-01-01T12:00:01Z"));
         assertFalse(isAbandoned("production", "2026-01-01T11:59:59Z"));
+    }
+
+    @Test
+    void latestFailureIsReported() {
+        var events =
+                Stream.of("10", "30", "20")
+                        .map(
+                                second ->
+                                        new EventBuilder()
+                                                .withReason("FailedMount")
+                                                .withMessage(second)
+                                                .withLastTimestamp(
+                                                        "2026-01-01T12:00:" + second + "Z")
+                                                .build())
+                        .toList();
+        assertEquals(Optional.of("last warning: 30"), NamespacePods.findLastFailure(events));
     }
 
     private static boolean isAbandoned(String name, String created) {
