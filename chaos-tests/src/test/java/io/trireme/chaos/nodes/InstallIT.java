@@ -154,7 +154,7 @@ final class InstallIT {
         assertTrue(rejected.err().contains("cannot join a server"), rejected::describe);
         assertEquals("", succeed(THIRD, LEFTOVERS));
 
-        String joined = succeed(THIRD, joinWorker);
+        String joined = succeed(THIRD, joinWorker + " --timeout=20m");
         assertTrue(joined.endsWith("No check failed."), joined);
         assertEquals("", succeed(THIRD, "ls /var/lib/trireme-agent/manifests"));
         assertEquals("node-1=True node-2=True node-3=True", nodes());

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -59,7 +60,10 @@ final class MachineRun {
     }
 
     Optional<CheckReport> checkNode(Machine machine) throws InterruptedException {
-        var check = new ClusterCheck(ClusterCheck.TIMEOUT_DEFAULT, new SecureRandom(), this::say);
+        // An operator who raises --timeout has a slow machine.
+        Duration limit =
+                Collections.max(List.of(ClusterCheck.TIMEOUT_DEFAULT, timeout.dividedBy(5)));
+        var check = new ClusterCheck(limit, new SecureRandom(), this::say);
         return new MachineCheck(machine, check).afterInstall();
     }
 
