@@ -53,27 +53,20 @@ public final class DefaultRoute {
                 return Optional.empty();
             }
             Set<String> unstable = v4 ? Set.of() : unstableAddressesV6();
-            // The oldest comes first. The JDK reverses the kernel's list, which begins with the
-            // oldest IPv4 address and the newest IPv6 address.
-            var addresses = card.getInterfaceAddresses();
-            return (v4 ? addresses.reversed() : addresses)
-                    .stream()
-                            // A virtual IP has no subnet, and is not this machine's for good.
-                            .sorted(Comparator.comparing(DefaultRoute::hasNoSubnet))
-                            .map(InterfaceAddress::getAddress)
-                            .filter(
-                                    v4
-                                            ? Inet4Address.class::isInstance
-                                            : Inet6Address.class::isInstance)
-                            .filter(address -> !address.isLinkLocalAddress())
-                            .min(
-                                    Comparator.comparing(
-                                            address ->
-                                                    unstable.contains(
-                                                            HexFormat.of()
-                                                                    .formatHex(
-                                                                            address
-                                                                                    .getAddress()))));
+            Class<?> type = v4 ? Inet4Address.class : Inet6Address.class;
+            // The JDK lists IPv4 addresses newest first. IPv6 has no primary address, and is listed
+            // in an order that changes with each boot, so take the lowest.
+            return card.getInterfaceAddresses().reversed().stream()
+                    .filter(own -> type.isInstance(own.getAddress()))
+                    .filter(own -> !own.getAddress().isLinkLocalAddress())
+                    .min(
+                            Comparator.comparing(
+                                            (InterfaceAddress own) -> unstable.contains(hex(own)))
+                                    // A virtual IP has no subnet, and is not this machine's for
+                                    // good.
+                                    .thenComparing(DefaultRoute::hasNoSubnet)
+                                    .thenComparing(own -> v4 ? "" : hex(own)))
+                    .map(InterfaceAddress::getAddress);
         } catch (IOException _) {
             // Not Linux, or not ours to read: then the machine's address is not known.
             return Optional.empty();
@@ -121,6 +114,10 @@ public final class DefaultRoute {
                 .filter(line -> (Integer.parseInt(line[4], 16) & UNSTABLE) != 0)
                 .map(line -> line[0])
                 .collect(Collectors.toSet());
+    }
+
+    private static String hex(InterfaceAddress own) {
+        return HexFormat.of().formatHex(own.getAddress().getAddress());
     }
 
     private static boolean hasNoSubnet(InterfaceAddress own) {

@@ -22,7 +22,7 @@ final class DefaultRouteIT {
     }
 
     @Test
-    void oldestLastingAddressIsChosen() throws Exception {
+    void primaryIpv4AndLowestLastingIpv6AddressAreChosen() throws Exception {
         String setup =
                 """
         link add eth0 up type bridge
