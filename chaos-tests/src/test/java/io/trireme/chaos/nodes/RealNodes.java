@@ -22,6 +22,7 @@ final class RealNodes implements AutoCloseable {
     private RealNodes(RunningCluster cluster) {
         this.cluster = cluster;
         var config = Config.fromKubeconfig(cluster.kubeconfig().toFile());
+        config.setRequestTimeout(Math.toIntExact(TestNamespace.LIMIT.toMillis()));
         this.client = new KubernetesClientBuilder().withConfig(config).build();
     }
 
