@@ -34,7 +34,8 @@ final class ArchitectureTest {
                     .layer("features")
                     .definedBy(
                             packages(
-                                    "address|backup|certificates|check|console|encryption|join|logging|loopback"),
+                                    "address|archive|backup|certificates|check|console|encryption"),
+                            packages("history|importing|join|logging|loopback"),
                             packages(
                                     "memory|monitoring|roles|scheduling|status|store|support|virtualip"))
                     .layer("configuration")
