@@ -15,11 +15,14 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
     /** Introduces status reports between members. */
     public static final ClusterVersion REPORTS = new ClusterVersion(2);
 
+    /** Introduces the archive of changes. */
+    public static final ClusterVersion ARCHIVE = new ClusterVersion(3);
+
     /** The lowest version that this build can run at. */
     public static final ClusterVersion OLDEST = INITIAL;
 
     /** The highest version that this build supports. */
-    public static final ClusterVersion CURRENT = new ClusterVersion(2);
+    public static final ClusterVersion CURRENT = new ClusterVersion(3);
 
     public ClusterVersion {
         if (value < 1) {

@@ -47,6 +47,11 @@ public final class BackupDirectory {
         this.prefix = "trireme-%s-%s-".formatted(config.name(), cluster);
     }
 
+    /** The directory of this server's archive. */
+    public Path archive() {
+        return directory.resolve(prefix + "archive");
+    }
+
     Path file(Instant time) {
         return directory.resolve(prefix + TIME.format(time) + ".backup");
     }

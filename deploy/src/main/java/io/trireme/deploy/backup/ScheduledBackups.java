@@ -65,9 +65,7 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
 
     private static Duration interval(BackupSettings settings) {
         Path directory = settings.directory();
-        if (settings.interval().isPositive()
-                && !settings.explicit()
-                && !Files.isWritable(Files.exists(directory) ? directory : directory.getParent())) {
+        if (settings.interval().isPositive() && !settings.hasDirectory()) {
             log.atWarn()
                     .addKeyValue("directory", directory)
                     .log(

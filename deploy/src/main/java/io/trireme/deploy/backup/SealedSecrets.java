@@ -42,6 +42,11 @@ public record SealedSecrets(
      * @throws ConfigException if the server has no recovery key, or the file exists
      */
     public static Path write(ServerConfig config, Path backup) throws IOException {
+        return writeTo(config, beside(backup));
+    }
+
+    /** As {@link #write}, to a file of any name. */
+    public static Path writeTo(ServerConfig config, Path target) throws IOException {
         Path keyFile = RecoveryKey.file(config.pkiDir());
         if (Files.notExists(keyFile)) {
             throw new ConfigException(
@@ -55,7 +60,7 @@ public record SealedSecrets(
                         config.clusterId(),
                         SharedSecrets.readPresent(config.pkiDir()).files(),
                         config.backups().clusterSettings());
-        try (var file = NewFile.begin(beside(backup))) {
+        try (var file = NewFile.begin(target)) {
             file.write(
                     out -> {
                         out.write(HEADER);

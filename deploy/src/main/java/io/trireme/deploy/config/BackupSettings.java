@@ -1,5 +1,6 @@
 package io.trireme.deploy.config;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -20,7 +21,18 @@ public record BackupSettings(
         boolean explicit,
         Duration interval,
         int retention,
-        SortedMap<String, String> clusterSettings) {
+        SortedMap<String, String> clusterSettings,
+        ArchiveSettings archive) {
+    /** Settings without an archive. */
+    public BackupSettings(
+            Path directory,
+            boolean explicit,
+            Duration interval,
+            int retention,
+            SortedMap<String, String> clusterSettings) {
+        this(directory, explicit, interval, retention, clusterSettings, ArchiveSettings.OFF);
+    }
+
     private static final Duration INTERVAL_DEFAULT = Duration.ofHours(6);
 
     /** The notice of every restore, because a cluster without these starts and seems complete. */
@@ -58,6 +70,12 @@ public record BackupSettings(
                     EncryptionSettings.ALLOW_MISSING_KEYS,
                     "backup-dir");
 
+    /** Whether the directory was configured, or the default one can be written. */
+    public boolean hasDirectory() {
+        return explicit
+                || Files.isWritable(Files.exists(directory) ? directory : directory.getParent());
+    }
+
     static BackupSettings off(Path dataDir) {
         return new BackupSettings(
                 dataDir.toAbsolutePath().resolveSibling("backups"),
@@ -82,6 +100,7 @@ public record BackupSettings(
                                 .filter(text -> text.matches("0[hms]?"))
                                 .isPresent()
                         || directory.equals(data);
+        var archive = ArchiveSettings.load(settings);
         SortedMap<String, String> shared = settings.asArguments();
         shared.keySet().removeAll(LOCAL_KEYS);
         return new BackupSettings(
@@ -92,6 +111,7 @@ public record BackupSettings(
                         : settings.duration(
                                 "backup-interval", INTERVAL_DEFAULT, INTERVAL_MIN, INTERVAL_MAX),
                 settings.number("backup-retention", RETENTION_DEFAULT, 1, RETENTION_MAX),
-                Collections.unmodifiableSortedMap(shared));
+                Collections.unmodifiableSortedMap(shared),
+                directory.equals(data) ? archive.off() : archive);
     }
 }

@@ -116,7 +116,7 @@ record Decryption(ServerKeys keys, Placeholders placeholders) {
                 || (event.previous().isPresent() && isEncrypted(event.previous().get()));
     }
 
-    private static boolean isEncrypted(KeyValue entry) {
+    static boolean isEncrypted(KeyValue entry) {
         return Provider.isEncrypted(entry.value()) && entry.key().startsWith(OBJECTS);
     }
 

@@ -3,6 +3,7 @@ package io.trireme.deploy.encryption;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.store.Consistency;
+import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
 
@@ -66,6 +67,20 @@ public final class Encryption implements AutoCloseable {
     /** Why Secrets are stored in plaintext; empty if they are not, or if that is not known yet. */
     public String plaintextReason() {
         return plaintextReason;
+    }
+
+    /** A new decrypter of values from the store's past. */
+    public PastKeys pastKeys() {
+        return new PastKeys(keys, new Placeholders(encrypted));
+    }
+
+    /** The revision before which Secrets were stored in plaintext, if they just were encrypted. */
+    public Revision plaintextEnd() {
+        Codec codec = keys.codec();
+        Keyring keyring = codec.keyring();
+        return keyring.generation() == 1 && keyring.phase() == Keyring.Phase.ERASING
+                ? codec.revision()
+                : Revision.ZERO;
     }
 
     public void start() {

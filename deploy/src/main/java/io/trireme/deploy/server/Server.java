@@ -22,6 +22,7 @@ import io.trireme.controllers.ClusterKeys;
 import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.controllers.certificates.CertificateSigner;
 import io.trireme.deploy.address.Membership;
+import io.trireme.deploy.archive.Archive;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.AdvertisedAddress;
@@ -135,6 +136,8 @@ public final class Server implements AutoCloseable {
         scheduler.metrics().ifPresent(sources::add);
         var backups = parts.add(ScheduledBackups.start(config, store, clock));
         sources.add(backups);
+        var archive = parts.add(Archive.start(config, store, encryption, clock));
+        sources.add(archive.metrics());
         config.etcd()
                 .map(door -> parts.add(EtcdServer.open(etcdConfig(config, door), store)))
                 .ifPresent(

@@ -12,6 +12,7 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -54,6 +55,9 @@ public final class BackupReader {
 
     /** Takes what a backup holds, in the order of the file. */
     public interface Content {
+        /** Called once, before all else. */
+        default void begin(BackupOrigin origin, Revision revision, ClusterVersion version) {}
+
         void lease(LeaseId id, long ttlSeconds);
 
         /** Of users or roles. */
@@ -88,11 +92,24 @@ public final class BackupReader {
      * @throws BackupFileException if it is no backup, was made by a newer version, or is damaged
      */
     public static BackupSummary read(Path file, Content content) throws IOException {
-        return new BackupReader(file, Files.size(file), content).read();
+        try (var stream = Files.newInputStream(file)) {
+            return read(file, stream, Files.size(file), content);
+        }
     }
 
-    private BackupSummary read() throws IOException {
-        try (var stream = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
+    /**
+     * Reads all of a stream, and closes it.
+     *
+     * @param file names the stream in errors
+     * @throws BackupFileException if it is no backup, was made by a newer version, or is damaged
+     */
+    public static BackupSummary read(Path file, InputStream stream, long sizeBytes, Content content)
+            throws IOException {
+        return new BackupReader(file, sizeBytes, content).read(stream);
+    }
+
+    private BackupSummary read(InputStream source) throws IOException {
+        try (var stream = new BufferedInputStream(source, BUFFER_BYTES)) {
             digested = new DigestInputStream(stream, digest);
             in = new DataInputStream(digested);
             int format = readPreamble();
@@ -135,6 +152,7 @@ public final class BackupReader {
                 format == BackupFormat.VERSION_CLUSTER
                         ? readClusterVersion()
                         : ClusterVersion.INITIAL;
+        content.begin(origin, revision, version);
         while (true) {
             int kind = in.readUnsignedByte();
             ByteBuffer record = readRest();

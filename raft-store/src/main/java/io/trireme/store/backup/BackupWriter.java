@@ -3,6 +3,8 @@ package io.trireme.store.backup;
 import io.trireme.store.Bytes;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyValue;
+import io.trireme.store.LeaseId;
+import io.trireme.store.Revision;
 import io.trireme.store.core.AuthRows;
 import io.trireme.store.core.Lease;
 import io.trireme.store.core.LeaseRows;
@@ -18,8 +20,11 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Writes the state of a view of rows, record by record. One object per backup. */
 public final class BackupWriter {
@@ -28,10 +33,24 @@ public final class BackupWriter {
     private final MessageDigest digest = BackupFormat.digest();
     private final DigestOutputStream digested;
     private final DataOutputStream out;
+    private final BackupOrigin origin;
+    private final Revision revision;
+    private final Revision floor;
+    private final ClusterVersion version;
     private long sizeBytes;
+    private long leases;
     private long keys;
 
-    private BackupWriter(OutputStream target) {
+    private BackupWriter(
+            OutputStream target,
+            BackupOrigin origin,
+            Revision revision,
+            Revision floor,
+            ClusterVersion version) {
+        this.origin = origin;
+        this.revision = revision;
+        this.floor = floor;
+        this.version = version;
         this.digested = new DigestOutputStream(target, digest);
         this.out = new DataOutputStream(digested);
     }
@@ -43,55 +62,84 @@ public final class BackupWriter {
      */
     public static BackupSummary write(RowView rows, BackupOrigin origin, OutputStream target)
             throws IOException {
+        StateHead head = StateHead.read(rows);
+        var writer =
+                new BackupWriter(
+                        target, origin, head.revision(), head.floor(), VersionRow.read(rows));
+        writer.writeHead(
+                LeaseRows.all(rows).stream()
+                        .collect(Collectors.toMap(Lease::id, Lease::ttlSeconds)),
+                AuthRows.save(rows));
         try {
-            return new BackupWriter(target).write(rows, origin);
+            new StateReader(rows).forEachLive(writer::writeKey);
+            return writer.finish();
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
     }
 
-    private BackupSummary write(RowView rows, BackupOrigin origin) throws IOException {
-        StateHead head = StateHead.read(rows);
+    /**
+     * Begins a backup of a state that no store holds. The caller adds the keys and finishes it.
+     *
+     * @param leases the TTL in seconds of each lease
+     * @param target should be buffered; is left open
+     */
+    public static BackupWriter begin(
+            BackupOrigin origin,
+            Revision revision,
+            ClusterVersion version,
+            Map<LeaseId, Long> leases,
+            List<AuthRows.SavedRow> auth,
+            OutputStream target)
+            throws IOException {
+        var writer = new BackupWriter(target, origin, revision, revision, version);
+        writer.writeHead(leases, auth);
+        return writer;
+    }
+
+    private void writeHead(Map<LeaseId, Long> ttlSeconds, List<AuthRows.SavedRow> auth)
+            throws IOException {
         out.write(BackupFormat.MAGIC);
-        List<AuthRows.SavedRow> auth = AuthRows.save(rows);
-        ClusterVersion version = VersionRow.read(rows);
         boolean initial = version.equals(ClusterVersion.INITIAL);
         int initialFormat = auth.isEmpty() ? BackupFormat.VERSION_PLAIN : BackupFormat.VERSION_AUTH;
         out.writeInt(initial ? initialFormat : BackupFormat.VERSION_CLUSTER);
         sizeBytes = (long) BackupFormat.MAGIC.length + Integer.BYTES;
-        writeOrigin(origin, head);
+        writeOrigin();
         if (!initial) {
             begin(BackupFormat.CLUSTER_VERSION, Integer.BYTES);
             out.writeInt(version.value());
         }
-        long leases = 0;
-        for (Lease lease : LeaseRows.all(rows)) {
+        var ids = new ArrayList<>(ttlSeconds.keySet());
+        ids.sort((one, other) -> Long.compareUnsigned(one.value(), other.value()));
+        for (LeaseId id : ids) {
             begin(BackupFormat.LEASE, 2 * Long.BYTES);
-            out.writeLong(lease.id().value());
-            out.writeLong(lease.ttlSeconds());
+            out.writeLong(id.value());
+            out.writeLong(ttlSeconds.get(id));
             leases++;
         }
         for (AuthRows.SavedRow saved : auth) {
             writeAuth(saved);
         }
-        new StateReader(rows).forEachLive(this::writeKey);
+    }
+
+    /** Writes the end of the file. */
+    public BackupSummary finish() throws IOException {
         begin(BackupFormat.END, 2 * Long.BYTES);
         out.writeLong(leases);
         out.writeLong(keys);
         pad();
         String sha256 = writeDigest();
-        return new BackupSummary(
-                origin, head.revision(), head.floor(), leases, keys, sizeBytes, sha256, version);
+        return new BackupSummary(origin, revision, floor, leases, keys, sizeBytes, sha256, version);
     }
 
-    private void writeOrigin(BackupOrigin origin, StateHead head) throws IOException {
+    private void writeOrigin() throws IOException {
         byte[] cluster = origin.clusterId().getBytes(StandardCharsets.UTF_8);
         byte[] author = origin.createdBy().getBytes(StandardCharsets.UTF_8);
         begin(
                 BackupFormat.ORIGIN,
                 3L * Long.BYTES + 1 + 2 * Integer.BYTES + cluster.length + author.length);
-        out.writeLong(head.revision().value());
-        out.writeLong(head.floor().value());
+        out.writeLong(revision.value());
+        out.writeLong(floor.value());
         out.writeLong(origin.createdAt().toEpochMilli());
         out.writeByte(origin.confirmed() ? 1 : 0);
         out.writeInt(cluster.length);
@@ -109,7 +157,8 @@ public final class BackupWriter {
         out.write(value.array());
     }
 
-    private void writeKey(KeyValue entry) {
+    /** Adds a key, which must sort after the one before. */
+    public void writeKey(KeyValue entry) {
         Bytes key = entry.key();
         Bytes value = entry.value();
         try {

@@ -1,0 +1,164 @@
+package io.trireme.deploy.archive;
+
+import io.trireme.apiserver.metrics.MetricSource;
+import io.trireme.deploy.backup.BackupDirectory;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.encryption.Encryption;
+import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
+import io.trireme.store.Consistency;
+import io.trireme.store.RangeOutcome;
+import io.trireme.store.RangeRequest;
+import io.trireme.store.Revision;
+import io.trireme.store.Store;
+import io.trireme.store.ratis.files.DataDisk;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A server's archive and its threads. Nothing in it delays a write or fails the server. */
+public final class Archive implements AutoCloseable {
+    /** The revision of this key is the purge floor: no file may hold anything older. */
+    static final Bytes PURGE = Bytes.utf8("/trireme/archive/purge");
+
+    private static final Duration BRIEF = Duration.ofMillis(200);
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private final ServerConfig config;
+    private final Store store;
+    private final Encryption encryption;
+    private final LocalArchive files;
+    private final FullBackups fulls;
+    private final Follower follower;
+    private final ArchiveLoop following;
+    private final ArchiveLoop upkeep;
+
+    Archive(
+            ServerConfig config,
+            Store store,
+            Encryption encryption,
+            InstantSource clock,
+            FullBackups.FreeSpace free) {
+        this.config = config;
+        this.store = store;
+        this.encryption = encryption;
+        this.files =
+                new LocalArchive(
+                        new BackupDirectory(config).archive(),
+                        config.backups().archive().sizeBytesMax());
+        this.fulls = new FullBackups(config, store, files, clock, free);
+        this.follower = new Follower(store, files, fulls, clock, this::purgeFloor);
+        this.following = new ArchiveLoop("archive", "archive is paused", SECOND, this::follow);
+        this.upkeep =
+                new ArchiveLoop(
+                        "archive-upkeep",
+                        "archive's full backup failed",
+                        Duration.ofSeconds(10),
+                        this::keepUp);
+    }
+
+    /**
+     * @param store the store without decryption
+     */
+    public static Archive start(
+            ServerConfig config, Store store, Encryption encryption, InstantSource clock) {
+        return new Archive(
+                        config, store, encryption, clock, path -> DataDisk.space(path).freeBytes())
+                .start();
+    }
+
+    Archive start() {
+        if (config.backups().archive().isOn()) {
+            following.start();
+            upkeep.start();
+        }
+        return this;
+    }
+
+    /** The history. While the archive is off or paused, its calls fail and say why. */
+    public ChangeHistory history() {
+        return new LocalHistory(files, this::awaitCurrent, encryption::pastKeys);
+    }
+
+    public MetricSource metrics() {
+        return _ -> {};
+    }
+
+    private Duration follow() throws IOException, InterruptedException {
+        if (!offReason().isEmpty()) {
+            return BRIEF;
+        }
+        long began = System.nanoTime();
+        var prepared = new AtomicLong(began);
+        follower.follow(
+                () -> {
+                    prepared.set(System.nanoTime());
+                    following.succeeded();
+                });
+        // A store that compacts faster than a backup is taken must not be backed up without a
+        // break.
+        long restNanos = 5 * (prepared.get() - began) - (System.nanoTime() - prepared.get());
+        return Duration.ofNanos(
+                Math.clamp(restNanos, BRIEF.toNanos(), Duration.ofMinutes(5).toNanos()));
+    }
+
+    private Duration keepUp() throws IOException, InterruptedException {
+        if (follower.isFollowing() && fulls.isDue()) {
+            fulls.take();
+            fulls.sealSecrets();
+        }
+        return SECOND;
+    }
+
+    /** Why this server keeps no archive; empty if it does. */
+    private String offReason() {
+        if (!config.backups().archive().isOn()) {
+            return "archive-retention is 0";
+        }
+        if (!store.clusterVersion().isAtLeast(ClusterVersion.ARCHIVE)) {
+            return "it needs cluster version " + ClusterVersion.ARCHIVE + "; finish the upgrade";
+        }
+        return config.backups().hasDirectory()
+                ? ""
+                : "the default directory is not writable; set backup-dir";
+    }
+
+    private Revision purgeFloor() {
+        var found =
+                (RangeOutcome.Found)
+                        store.range(RangeRequest.of(PURGE).with(Consistency.SERIALIZABLE));
+        Revision asked =
+                found.entries().isEmpty() ? Revision.ZERO : found.entries().getFirst().modified();
+        return Collections.max(List.of(asked, encryption.plaintextEnd()));
+    }
+
+    private Catalog awaitCurrent() throws IOException {
+        Revision current = store.currentRevision();
+        if (!offReason().isEmpty()) {
+            throw new IOException("the archive is off: " + offReason());
+        }
+        try {
+            if (!follower.await(current)) {
+                throw new IOException(
+                        following.problem().isEmpty()
+                                ? "the archive has not caught up with the store; try again"
+                                : "the archive is paused: " + following.problem());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for the archive");
+        }
+        return files.catalog();
+    }
+
+    @Override
+    public void close() {
+        upkeep.close();
+        following.close();
+    }
+}

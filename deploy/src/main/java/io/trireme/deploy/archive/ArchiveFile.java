@@ -1,0 +1,79 @@
+package io.trireme.deploy.archive;
+
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One file of an archive. Its name says all of this but the size, so a listing is a catalog.
+ *
+ * @param after the revision before its first change; equal to {@code last} unless it has changes
+ * @param time when the archive had seen everything up to {@code last}
+ */
+record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeBytes) {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+    private static final Pattern NAME =
+            Pattern.compile("(\\d{19})-(\\d{19})-([\\dT.]{19}Z)\\.(full|changes|secrets)");
+
+    enum Kind {
+        FULL,
+        CHANGES,
+        /** The segment that a server appends to. Its name has only {@code after}. */
+        OPEN,
+        SECRETS
+    }
+
+    ArchiveFile {
+        time = time.truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    /** Empty for any other file, and for an open segment. */
+    static Optional<ArchiveFile> parse(String name, long sizeBytes) {
+        Matcher parts = NAME.matcher(name);
+        try {
+            return parts.matches()
+                    ? Optional.of(
+                            new ArchiveFile(
+                                    Kind.valueOf(parts.group(4).toUpperCase(Locale.ROOT)),
+                                    Long.parseLong(parts.group(1)),
+                                    Long.parseLong(parts.group(2)),
+                                    TIME.parse(parts.group(3), Instant::from),
+                                    sizeBytes))
+                    : Optional.empty();
+        } catch (DateTimeParseException | NumberFormatException _) {
+            return Optional.empty();
+        }
+    }
+
+    static boolean isOpenSegment(String name) {
+        return name.matches("\\d{19}\\.open");
+    }
+
+    String name() {
+        return kind == Kind.OPEN
+                ? String.format(Locale.ROOT, "%019d.open", after)
+                : String.format(
+                        Locale.ROOT,
+                        "%019d-%019d-%s.%s",
+                        after,
+                        last,
+                        TIME.format(time),
+                        kind.name().toLowerCase(Locale.ROOT));
+    }
+
+    boolean isSegment() {
+        return kind == Kind.CHANGES || kind == Kind.OPEN;
+    }
+
+    ArchiveFile closed() {
+        return new ArchiveFile(Kind.CHANGES, after, last, time, sizeBytes);
+    }
+}

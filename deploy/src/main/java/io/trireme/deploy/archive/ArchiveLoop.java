@@ -1,0 +1,113 @@
+package io.trireme.deploy.archive;
+
+import io.trireme.store.StoreException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.FileSystemException;
+import java.time.Duration;
+
+/** A thread that repeats a step. A failure is logged once and kept for the status, never fatal. */
+final class ArchiveLoop implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ArchiveLoop.class);
+
+    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
+    private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
+
+    interface Step {
+        /** Returns the pause before the next step. */
+        Duration run() throws IOException, InterruptedException;
+    }
+
+    private final Thread thread;
+    private final String failure;
+    private final Duration retry;
+    private final Step step;
+    private volatile String problem = "";
+    private volatile boolean closed;
+    private volatile long busySinceNanos;
+
+    /**
+     * @param failure the log message for a failed step
+     * @param retry the least pause after a failure
+     */
+    ArchiveLoop(String name, String failure, Duration retry, Step step) {
+        // A platform thread, since compression computes for long without blocking.
+        this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
+        this.failure = failure;
+        this.retry = retry;
+        this.step = step;
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /** Why the last step failed; empty if it did not. */
+    String problem() {
+        return problem;
+    }
+
+    /** Notes that a long step works. */
+    void succeeded() {
+        problem = "";
+        busySinceNanos = System.nanoTime();
+    }
+
+    private void run() {
+        try {
+            while (!closed) {
+                Thread.sleep(attempt());
+            }
+        } catch (InterruptedException _) {
+            // Closed.
+        }
+    }
+
+    private Duration attempt() throws InterruptedException {
+        long cpuBefore = cpuNanos();
+        busySinceNanos = System.nanoTime();
+        long began = busySinceNanos;
+        try {
+            Duration pause = step.run();
+            problem = "";
+            return pause;
+        } catch (StoreException.Unavailable e) {
+            // Other parts report a lost quorum.
+            log.atDebug().setCause(e).log(failure);
+            return Duration.ofSeconds(1);
+        } catch (IOException | RuntimeException e) {
+            String reason =
+                    e instanceof FileSystemException || e.getMessage() == null
+                            ? e.toString()
+                            : e.getMessage();
+            if (!closed && problem.isEmpty()) {
+                log.atWarn().addKeyValue("reason", reason).log(failure);
+            }
+            problem = reason;
+            // Costly work that keeps failing must not take more than a tenth of a core.
+            long spent = began == busySinceNanos ? cpuNanos() - cpuBefore : 0;
+            return Duration.ofNanos(Math.clamp(10 * spent, retry.toNanos(), PAUSE_MAX.toNanos()));
+        }
+    }
+
+    private static long cpuNanos() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+        try {
+            if (thread.isAlive()) {
+                var _ = thread.join(CLOSE_LIMIT);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.trireme.deploy.archive;
+
+import io.trireme.store.Revision;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The files of one archive, and what can be restored from them; pure. Segments may overlap, since
+ * all servers see the same changes at the same revisions.
+ *
+ * @param files by their first revision
+ */
+record Catalog(List<ArchiveFile> files) {
+    static final Catalog EMPTY = new Catalog(List.of());
+
+    /** A full backup and the segments that follow it without a gap. */
+    record Chain(ArchiveFile full, List<ArchiveFile> segments) {
+        ArchiveFile end() {
+            return segments.isEmpty() ? full : segments.getLast();
+        }
+
+        /** This chain, up to the first file that is enough. */
+        Chain until(Predicate<ArchiveFile> enough) {
+            int count = 0;
+            for (ArchiveFile end = full; count < segments.size() && !enough.test(end); count++) {
+                end = segments.get(count);
+            }
+            return new Chain(full, segments.subList(0, count));
+        }
+    }
+
+    Catalog {
+        files =
+                files.stream()
+                        .sorted(
+                                Comparator.comparingLong(ArchiveFile::after)
+                                        .thenComparing(ArchiveFile::time))
+                        .toList();
+    }
+
+    Catalog with(ArchiveFile file) {
+        return new Catalog(Stream.concat(files.stream(), Stream.of(file)).toList());
+    }
+
+    Catalog without(Predicate<ArchiveFile> unwanted) {
+        return new Catalog(files.stream().filter(unwanted.negate()).toList());
+    }
+
+    List<ArchiveFile> all(ArchiveFile.Kind kind) {
+        return files.stream().filter(file -> file.kind() == kind).toList();
+    }
+
+    Optional<ArchiveFile> findNewest(ArchiveFile.Kind kind) {
+        return all(kind).reversed().stream().findFirst();
+    }
+
+    long sizeBytes() {
+        return files.stream().mapToLong(ArchiveFile::sizeBytes).sum();
+    }
+
+    /** The segments that continue after a revision, up to the first gap. */
+    List<ArchiveFile> segmentsAfter(long revision) {
+        var segments = new ArrayList<ArchiveFile>();
+        long position = revision;
+        for (ArchiveFile file : files) {
+            if (file.isSegment() && file.after() <= position && file.last() > position) {
+                segments.add(file);
+                position = file.last();
+            }
+        }
+        return segments;
+    }
+
+    Chain chain(ArchiveFile full) {
+        return new Chain(full, segmentsAfter(full.last()));
+    }
+
+    /** The chain of the newest full backup that passes a test. */
+    Optional<Chain> findChain(Predicate<ArchiveFile> test) {
+        return all(ArchiveFile.Kind.FULL).reversed().stream()
+                .filter(test)
+                .findFirst()
+                .map(this::chain);
+    }
+
+    /** The file that ends the newest chain. */
+    Optional<ArchiveFile> findEnd() {
+        return findChain(_ -> true).map(Chain::end);
+    }
+
+    /** The longest chains, oldest first. Changes are missing between any two. */
+    List<Chain> chains() {
+        var chains = new ArrayList<Chain>();
+        for (ArchiveFile full : all(ArchiveFile.Kind.FULL)) {
+            if (chains.isEmpty() || full.last() > chains.getLast().end().last()) {
+                chains.add(chain(full));
+            }
+        }
+        return chains;
+    }
+
+    List<ChangeHistory.Span> spans() {
+        return chains().stream()
+                .map(
+                        chain ->
+                                new ChangeHistory.Span(
+                                        new Revision(chain.full().last()), chain.full().time(),
+                                        new Revision(chain.end().last()), chain.end().time()))
+                .toList();
+    }
+
+    /**
+     * The files that are not needed to reach back to a time, or exceed a size. The newest chain
+     * always stays. Full backups come first, so an interrupted deletion leaves no broken chain.
+     */
+    List<ArchiveFile> planExpired(Instant oldest, long sizeBytesMax) {
+        List<ArchiveFile> fulls = all(ArchiveFile.Kind.FULL);
+        int first = 0;
+        while (first + 1 < fulls.size()
+                && (!fulls.get(first + 1).time().isAfter(oldest)
+                        || without(before(fulls.get(first))).sizeBytes() > sizeBytesMax)) {
+            first++;
+        }
+        List<ArchiveFile> secrets = all(ArchiveFile.Kind.SECRETS);
+        return Stream.concat(
+                        fulls.isEmpty()
+                                ? Stream.empty()
+                                : files.stream().filter(before(fulls.get(first))),
+                        secrets.stream().limit(Math.max(0, secrets.size() - 1)))
+                .sorted(Comparator.comparing(ArchiveFile::kind))
+                .toList();
+    }
+
+    private static Predicate<ArchiveFile> before(ArchiveFile full) {
+        return file ->
+                switch (file.kind()) {
+                    case FULL ->
+                            file.last() < full.last()
+                                    || (file.last() == full.last()
+                                            && file.time().isBefore(full.time()));
+                    case CHANGES -> file.last() <= full.last();
+                    case OPEN, SECRETS -> false;
+                };
+    }
+
+    /** Selects the files with values from before a revision. */
+    static Predicate<ArchiveFile> purgedBy(long floor) {
+        return file -> file.kind() != ArchiveFile.Kind.SECRETS && file.after() < floor;
+    }
+}

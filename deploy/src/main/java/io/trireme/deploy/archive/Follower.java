@@ -1,0 +1,303 @@
+package io.trireme.deploy.archive;
+
+import io.trireme.deploy.encryption.PastKeys;
+import io.trireme.store.Bytes;
+import io.trireme.store.KeyRange;
+import io.trireme.store.KeyValue;
+import io.trireme.store.LeaseId;
+import io.trireme.store.Leases;
+import io.trireme.store.Revision;
+import io.trireme.store.Store;
+import io.trireme.store.Watch;
+import io.trireme.store.WatchEvent;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/**
+ * Copies the changes of a server's store member into its archive. One thread runs it; any may wait
+ * for it. After a failure it starts again from what the files hold.
+ */
+final class Follower {
+    private static final Logger log = LoggerFactory.getLogger(Follower.class);
+
+    static final KeyRange ALL = KeyRange.prefix(Bytes.EMPTY);
+
+    private static final long BLOCK_BYTES = 256 << 10;
+    private static final Duration FLUSH = Duration.ofSeconds(1);
+
+    /** An idle archive records this often that nothing has changed. */
+    private static final Duration IDLE_FLUSH = Duration.ofSeconds(30);
+
+    /** Lets changes gather, so that not every write wakes this thread. */
+    private static final Duration GATHER = Duration.ofMillis(20);
+
+    private static final Duration WAIT_MAX = Duration.ofSeconds(10);
+    private static final int LEASES_MAX = 10_000;
+
+    /** The TTL for a lease that has ended already; the deletion of its keys follows. */
+    private static final long ENDED_LEASE_SECONDS = 60;
+
+    private final Store store;
+    private final LocalArchive files;
+    private final FullBackups fulls;
+    private final InstantSource clock;
+    private final Supplier<Revision> purgeFloor;
+    private final Map<LeaseId, Long> leaseSeconds = new HashMap<>();
+    private final AtomicLong gaps = new AtomicLong();
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition advanced = lock.newCondition();
+    private boolean started;
+    private boolean outrun;
+
+    // Guarded by the lock. The pending changes are those above written, up to seen.
+    private final List<ArchivedChange> pending = new ArrayList<>();
+    private long pendingBytes;
+    private long written;
+    private long seen;
+    private Instant seenAt = Instant.EPOCH;
+    private long flushedNanos;
+    private volatile boolean following;
+
+    Follower(
+            Store store,
+            LocalArchive files,
+            FullBackups fulls,
+            InstantSource clock,
+            Supplier<Revision> purgeFloor) {
+        this.store = store;
+        this.files = files;
+        this.fulls = fulls;
+        this.clock = clock;
+        this.purgeFloor = purgeFloor;
+    }
+
+    boolean isFollowing() {
+        return following;
+    }
+
+    long gaps() {
+        return gaps.get();
+    }
+
+    /**
+     * Follows the store until the archive must begin again.
+     *
+     * @param onFollowing runs once changes are being archived
+     */
+    void follow(Runnable onFollowing) throws IOException, InterruptedException {
+        ArchiveFile start = prepare();
+        fulls.sealSecrets();
+        lock.lock();
+        try {
+            pending.clear();
+            pendingBytes = 0;
+            written = start.last();
+            seen = written;
+            seenAt = start.time();
+            flushedNanos = System.nanoTime();
+            following = true;
+        } finally {
+            lock.unlock();
+        }
+        try (Watch watch = store.watch(ALL, new Revision(start.last() + 1))) {
+            onFollowing.run();
+            long checkedNanos = System.nanoTime();
+            while (accept(watch.poll(FLUSH.dividedBy(2)))) {
+                if (System.nanoTime() - checkedNanos > FLUSH.toNanos()) {
+                    checkedNanos = System.nanoTime();
+                    fulls.requireRoom(0);
+                    if (fulls.isOverLimit() || isPurgeDue()) {
+                        break;
+                    }
+                }
+            }
+        } finally {
+            stop();
+        }
+    }
+
+    /** Returns the file to continue after. */
+    private ArchiveFile prepare() throws IOException, InterruptedException {
+        long current = store.currentRevision().value();
+        files.recover();
+        if (!started) {
+            files.deleteUnfinished();
+            started = true;
+            if (files.catalog().files().stream().anyMatch(file -> file.last() > current)) {
+                setAside();
+            }
+        }
+        if (isPurgeDue()) {
+            files.delete(files.catalog().files());
+            log.atInfo().log("archive purged");
+        }
+        fulls.requireRoom(0);
+        Optional<ArchiveFile> end = files.catalog().findEnd();
+        if (end.isPresent() && !outrun && !fulls.isOverLimit()) {
+            return end.get();
+        }
+        ArchiveFile full = fulls.take();
+        outrun = false;
+        fulls.expire();
+        if (end.isPresent() && end.get().last() < full.last()) {
+            gaps.incrementAndGet();
+            log.atWarn()
+                    .addKeyValue("after", end.get().last())
+                    .addKeyValue("until", full.last())
+                    .log("archive missed changes; a full backup starts a new chain");
+        }
+        return full;
+    }
+
+    /** The store began again under its old cluster id, so equal revisions are other changes. */
+    private void setAside() throws IOException {
+        Path aside = Path.of(files.directory() + "-" + clock.instant().getEpochSecond());
+        Files.move(files.directory(), aside);
+        log.atWarn()
+                .addKeyValue("directory", aside)
+                .log("archive is ahead of the store; moved aside");
+        files.recover();
+    }
+
+    private boolean isPurgeDue() {
+        return files.catalog().files().stream()
+                .anyMatch(Catalog.purgedBy(purgeFloor.get().value()));
+    }
+
+    /** Returns whether the watch continues. */
+    private boolean accept(Watch.Signal signal) throws IOException, InterruptedException {
+        if (!(signal instanceof Watch.Events(var events, var progress))) {
+            outrun = signal instanceof Watch.Compacted;
+            return false;
+        }
+        Instant now =
+                Collections.max(List.of(seenAt, clock.instant().truncatedTo(ChronoUnit.MILLIS)));
+        var changes = new ArrayList<ArchivedChange>(events.size());
+        for (WatchEvent event : events) {
+            if (!Heartbeats.isHeartbeat(event)) {
+                changes.add(archived(event, now));
+            }
+        }
+        if (changes.stream().anyMatch(one -> one.change().key().startsWith(PastKeys.PREFIX))) {
+            // A restore needs a new encryption key as soon as the changes that use it.
+            fulls.sealSecrets();
+        }
+        add(changes, progress.value(), now);
+        if (!events.isEmpty()
+                && !store.status().revision().isAfter(new Revision(progress.value() + 64))) {
+            Thread.sleep(GATHER);
+        }
+        return true;
+    }
+
+    private ArchivedChange archived(WatchEvent event, Instant now) {
+        Optional<KeyValue> entry =
+                event instanceof WatchEvent.Put put ? Optional.of(put.entry()) : Optional.empty();
+        return new ArchivedChange(
+                new ChangeHistory.Change(event.key(), event.revision(), now, entry),
+                entry.isEmpty() ? 0 : secondsOf(entry.get().lease()));
+    }
+
+    private long secondsOf(LeaseId lease) {
+        if (lease.equals(LeaseId.NONE)) {
+            return 0;
+        }
+        if (leaseSeconds.size() >= LEASES_MAX) {
+            leaseSeconds.clear();
+        }
+        return leaseSeconds.computeIfAbsent(
+                lease,
+                id ->
+                        store.leases()
+                                .find(id)
+                                .map(Leases.LeaseStatus::ttlSeconds)
+                                .orElse(ENDED_LEASE_SECONDS));
+    }
+
+    private void add(List<ArchivedChange> changes, long progress, Instant now) throws IOException {
+        lock.lock();
+        try {
+            if (!following) {
+                throw new IOException("cannot write to " + files.directory());
+            }
+            seenAt = now;
+            for (ArchivedChange change : changes) {
+                if (pendingBytes >= BLOCK_BYTES && change.revision() > seen) {
+                    flush();
+                }
+                pending.add(change);
+                pendingBytes += change.change().entry().map(KeyValue::sizeBytes).orElse(128L);
+                seen = change.revision();
+            }
+            seen = Math.max(seen, progress);
+            if (System.nanoTime() - flushedNanos
+                    >= (pending.isEmpty() ? IDLE_FLUSH : FLUSH).toNanos()) {
+                flush();
+            }
+            advanced.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void flush() throws IOException {
+        if (following && seen > written) {
+            // Nothing may be appended behind a write that failed half way.
+            following = false;
+            files.append(written, seen, seenAt, pending);
+            following = true;
+            written = seen;
+            pending.clear();
+            pendingBytes = 0;
+            flushedNanos = System.nanoTime();
+        }
+    }
+
+    private void stop() throws IOException {
+        lock.lock();
+        try {
+            flush();
+        } finally {
+            following = false;
+            lock.unlock();
+            files.close();
+        }
+    }
+
+    /** Waits until the files hold a revision; false if that takes too long. */
+    boolean await(Revision revision) throws IOException, InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            for (long nanos = WAIT_MAX.toNanos();
+                    !following || seen < revision.value();
+                    nanos = advanced.awaitNanos(nanos)) {
+                if (nanos <= 0) {
+                    return false;
+                }
+            }
+            flush();
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+}

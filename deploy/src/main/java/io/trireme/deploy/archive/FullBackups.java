@@ -1,0 +1,174 @@
+package io.trireme.deploy.archive;
+
+import io.trireme.deploy.backup.NewFile;
+import io.trireme.deploy.backup.SealedSecrets;
+import io.trireme.deploy.config.ArchiveSettings;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.store.Backup;
+import io.trireme.store.Store;
+import io.trireme.store.backup.BackupSummary;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** Takes the full backups of a server's archive, and keeps it within its limits. Thread-safe. */
+final class FullBackups {
+    private static final Logger log = LoggerFactory.getLogger(FullBackups.class);
+
+    /** The least that the archive leaves free, as a scheduled backup does. */
+    private static final long RESERVE_BYTES = 1L << 30;
+
+    private static final Duration INTERVAL_MAX = Duration.ofHours(6);
+
+    /** The archive expires one chain at a time, so it needs several within each limit. */
+    private static final int CHAINS = 4;
+
+    /** The free space of a directory's file system. */
+    interface FreeSpace {
+        long bytes(Path directory) throws IOException;
+    }
+
+    private final ServerConfig config;
+    private final ArchiveSettings settings;
+    private final Store store;
+    private final LocalArchive files;
+    private final InstantSource clock;
+    private final FreeSpace free;
+    private final ReentrantLock taking = new ReentrantLock();
+
+    FullBackups(
+            ServerConfig config,
+            Store store,
+            LocalArchive files,
+            InstantSource clock,
+            FreeSpace free) {
+        this.config = config;
+        this.settings = config.backups().archive();
+        this.store = store;
+        this.files = files;
+        this.clock = clock;
+        this.free = free;
+    }
+
+    boolean isDue() {
+        Duration interval =
+                Collections.min(List.of(INTERVAL_MAX, settings.retention().dividedBy(CHAINS)));
+        return files.catalog()
+                .findChain(_ -> true)
+                .filter(chain -> !chain.segments().isEmpty())
+                .filter(
+                        chain ->
+                                clock.instant().isAfter(chain.full().time().plus(interval))
+                                        || chain.segments().stream()
+                                                        .filter(
+                                                                file ->
+                                                                        file.after()
+                                                                                >= chain.full()
+                                                                                        .last())
+                                                        .mapToLong(ArchiveFile::sizeBytes)
+                                                        .sum()
+                                                > settings.sizeBytesMax() / CHAINS)
+                .isPresent();
+    }
+
+    /** Writes and verifies a full backup. */
+    ArchiveFile take() throws IOException, InterruptedException {
+        taking.lockInterruptibly();
+        try (var file = NewFile.begin(files.directory().resolve("full"))) {
+            // Without a quorum this fails before the work is done.
+            var _ = store.currentRevision();
+            long storeBytes = store.space().inUseBytes();
+            requireFree(config.dataDir(), storeBytes);
+            requireRoom(storeBytes);
+            Instant time;
+            try (Backup backup = store.backup()) {
+                time = clock.instant();
+                file.write(out -> FullBackup.write(backup, out));
+            }
+            long sizeBytes = Files.size(file.part());
+            if (sizeBytes > settings.sizeBytesMax() / 2) {
+                throw new IOException(
+                        "a full backup has %d MiB; set archive-max-bytes to at least twice that"
+                                .formatted(Math.ceilDiv(sizeBytes, 1 << 20)));
+            }
+            BackupSummary summary =
+                    FullBackup.read(
+                            "the new full backup",
+                            Files.newInputStream(file.part()),
+                            (FullBackup.Keys) _ -> {});
+            return files.add(file.part(), ArchiveFile.Kind.FULL, summary.revision().value(), time);
+        } finally {
+            taking.unlock();
+        }
+    }
+
+    /** Seals the server's keys and settings into the archive, if it has a recovery key. */
+    void sealSecrets() throws IOException {
+        if (Files.notExists(RecoveryKey.file(config.pkiDir()))) {
+            return;
+        }
+        Path part = files.directory().resolve(UUID.randomUUID() + ".part");
+        try {
+            files.add(
+                    SealedSecrets.writeTo(config, part),
+                    ArchiveFile.Kind.SECRETS,
+                    store.status().revision().value(),
+                    clock.instant());
+        } catch (ConfigException e) {
+            log.atWarn()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("archive has no sealed secrets; keep a copy of pki-dir for a restore");
+        }
+    }
+
+    /** Deletes the chains that are too old, or that the size limit or the disk has no room for. */
+    void expire() throws IOException {
+        expire(0);
+    }
+
+    private void expire(long neededBytes) throws IOException {
+        Catalog catalog = files.catalog();
+        long roomBytes =
+                catalog.sizeBytes() + free.bytes(files.directory()) - reserveBytes() - neededBytes;
+        files.delete(
+                catalog.planExpired(
+                        clock.instant().minus(settings.retention()),
+                        Math.min(settings.sizeBytesMax(), roomBytes)));
+    }
+
+    /** Requires room for more bytes on the archive's disk; deletes old chains to make it. */
+    void requireRoom(long neededBytes) throws IOException {
+        expire(neededBytes);
+        requireFree(files.directory(), neededBytes);
+    }
+
+    /** Whether the newest chain alone exceeds the size limit. */
+    boolean isOverLimit() {
+        return files.catalog().sizeBytes() > settings.sizeBytesMax();
+    }
+
+    private void requireFree(Path directory, long neededBytes) throws IOException {
+        if (free.bytes(directory) - neededBytes < reserveBytes()) {
+            throw new IOException(
+                    "the disk of %s is short: the archive must leave %d MiB free"
+                            .formatted(directory, reserveBytes() >> 20));
+        }
+    }
+
+    private long reserveBytes() {
+        return Math.max(RESERVE_BYTES, 2 * store.space().inUseBytes());
+    }
+}

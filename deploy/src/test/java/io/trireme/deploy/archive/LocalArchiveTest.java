@@ -1,0 +1,153 @@
+package io.trireme.deploy.archive;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.trireme.store.Bytes;
+import io.trireme.store.KeyRange;
+import io.trireme.store.KeyValue;
+import io.trireme.store.Revision;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+
+final class LocalArchiveTest {
+    @TempDir Path directory;
+
+    @Test
+    void stateAtEveryRevisionEqualsTheStores() throws IOException {
+        try (var server = new TestArchive(directory)) {
+            server.put("/k/3", "before the archive");
+            server.start();
+            var random = new Random(1);
+            var revisions = new ArrayList<Revision>();
+            for (int i = 0; i < 100; i++) {
+                String key = "/k/" + random.nextInt(20);
+                revisions.add(
+                        random.nextInt(4) == 0
+                                ? server.delete(key)
+                                : server.put(key, "v".repeat(random.nextInt(20_000))));
+            }
+            for (Revision revision : revisions) {
+                for (KeyRange keys : List.of(Follower.ALL, KeyRange.prefix(Bytes.utf8("/k/1")))) {
+                    var state = new ArrayList<KeyValue>();
+                    server.archive.history().state(keys, revision, state::add);
+                    assertEquals(server.stored(keys, revision), state);
+                }
+            }
+            assertThrows(
+                    IllegalArgumentException.class,
+                    () ->
+                            server.archive
+                                    .history()
+                                    .state(Follower.ALL, Revision.INITIAL, _ -> true));
+        }
+    }
+
+    @Test
+    void renewalsOfALeaseAreLeftOut() throws IOException {
+        try (var server = new TestArchive(directory).start()) {
+            String key = "/registry/coordination.k8s.io/leases/kube-system/x";
+            String lease = "{\"spec\":{\"holderIdentity\":\"%s\",\"renewTime\":\"%d\"}}";
+            server.put(key, lease.formatted("a", 1));
+            server.put(key, lease.formatted("a", 2));
+            server.put(key, lease.formatted("b", 3));
+            server.put(key, lease.formatted("b", 4));
+            server.delete(key);
+            assertEquals(
+                    List.of(lease.formatted("a", 1), lease.formatted("b", 3), "-"),
+                    server.values(key));
+        }
+    }
+
+    @Test
+    void tornTailIsReadFromTheStoreAgain() throws IOException {
+        try (var server = new TestArchive(directory).start()) {
+            server.put("/k", "1");
+            server.values("/k");
+            server.put("/k", "2");
+            server.values("/k");
+            server.stop();
+            Path segment = TestArchive.files(server.directory(), ".open").getFirst();
+            byte[] bytes = Files.readAllBytes(segment);
+            Arrays.fill(bytes, bytes.length - 5, bytes.length, (byte) 0);
+            Files.write(segment, bytes);
+            server.put("/k", "3");
+
+            server.start();
+
+            assertEquals(List.of("1", "2", "3"), server.values("/k"));
+            assertEquals(1, server.archive.history().spans().size());
+        }
+    }
+
+    @Test
+    void compactionThatOutranTheArchiveStartsANewChain() throws IOException {
+        try (var server = new TestArchive(directory).start()) {
+            Revision kept = server.put("/k", "1");
+            server.values("/k");
+            server.stop();
+            server.put("/k", "missed");
+            server.put("/k", "missed too");
+            Revision floor = server.put("/k", "2");
+            server.store.compact(floor);
+
+            server.start().put("/k", "3");
+
+            assertEquals(List.of("1", "3"), server.values("/k"));
+            var spans = server.archive.history().spans();
+            assertEquals(2, spans.size());
+            assertEquals(kept, spans.getFirst().last());
+            assertEquals(floor, spans.getLast().first());
+        }
+    }
+
+    @Test
+    void archiveOfAnEmptiedStoreIsSetAside() throws IOException {
+        try (var old = new TestArchive(directory).start()) {
+            old.put("/k", "old");
+            old.values("/k");
+        }
+        try (var server = new TestArchive(directory).start()) {
+            server.put("/k", "new");
+            assertEquals(List.of("new"), server.values("/k"));
+            assertEquals(2, TestArchive.files(server.directory().getParent(), "").size());
+        }
+    }
+
+    @Test
+    void oldChainsExpire() throws IOException, InterruptedException {
+        try (var server = new TestArchive(directory).start()) {
+            for (int hours = 7; hours <= 35; hours += 7) {
+                server.put("/k", "at " + server.ahead.toHours());
+                server.values("/k");
+                Instant due = Instant.now().plus(Duration.ofHours(hours)).minusSeconds(1);
+                server.ahead = Duration.ofHours(hours);
+                TestArchive.await(
+                        () ->
+                                TestArchive.files(server.directory(), ".full").stream()
+                                        .anyMatch(
+                                                file ->
+                                                        ArchiveFile.parse(
+                                                                        file.getFileName()
+                                                                                .toString(),
+                                                                        0)
+                                                                .orElseThrow()
+                                                                .time()
+                                                                .isAfter(due)));
+            }
+            TestArchive.await(() -> TestArchive.files(server.directory(), ".full").size() == 5);
+            assertEquals(List.of("at 7", "at 14", "at 21", "at 28"), server.values("/k"));
+        }
+    }
+}
