@@ -1,6 +1,7 @@
 package io.trireme.deploy;
 
 import io.trireme.deploy.command.AgentCommand;
+import io.trireme.deploy.command.ArchiveCommand;
 import io.trireme.deploy.command.BalancerCommand;
 import io.trireme.deploy.command.CertificatesCommand;
 import io.trireme.deploy.command.ChaosCommand;
@@ -65,6 +66,7 @@ import java.util.Arrays;
             StoreCommand.class,
             UpgradeCommand.class,
             SecretsCommand.class,
+            ArchiveCommand.class,
             PkiCommand.class,
             CertificatesCommand.class,
             SetAddressCommand.class,

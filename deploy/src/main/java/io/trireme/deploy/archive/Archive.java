@@ -2,6 +2,8 @@ package io.trireme.deploy.archive;
 
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.deploy.backup.BackupDirectory;
+import io.trireme.deploy.config.ArchiveSettings;
+import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.store.Bytes;
@@ -11,20 +13,25 @@ import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
+import io.trireme.store.Transaction;
 import io.trireme.store.ratis.files.DataDisk;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /** A server's archive and its threads. Nothing in it delays a write or fails the server. */
 public final class Archive implements AutoCloseable {
     /** The revision of this key is the purge floor: no file may hold anything older. */
-    static final Bytes PURGE = Bytes.utf8("/trireme/archive/purge");
+    private static final Bytes PURGE = Bytes.utf8("/trireme/archive/purge");
 
     private static final Duration BRIEF = Duration.ofMillis(200);
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -37,6 +44,11 @@ public final class Archive implements AutoCloseable {
     private final Follower follower;
     private final ArchiveLoop following;
     private final ArchiveLoop upkeep;
+    private final Rehearsal rehearsal;
+    private final Optional<Uploader> uploader;
+
+    /** Known once the follower has looked; the status must not wait for a disk. */
+    private volatile boolean writable = true;
 
     Archive(
             ServerConfig config,
@@ -60,6 +72,29 @@ public final class Archive implements AutoCloseable {
                         "archive's full backup failed",
                         Duration.ofSeconds(10),
                         this::keepUp);
+        ArchiveSettings settings = config.backups().archive();
+        Function<String, Rehearsal> rehearsals =
+                mark ->
+                        new Rehearsal(
+                                store,
+                                fulls,
+                                clock,
+                                settings.rehearsalInterval(),
+                                files.directory().resolve(mark));
+        this.rehearsal = rehearsals.apply("rehearsed");
+        this.uploader =
+                settings.offSite()
+                        .map(
+                                _ ->
+                                        new Uploader(
+                                                new Uploader.Parts(
+                                                        config,
+                                                        store,
+                                                        files,
+                                                        follower,
+                                                        this::purgeFloor,
+                                                        clock),
+                                                rehearsals.apply("rehearsed-off-site")));
     }
 
     /**
@@ -76,6 +111,7 @@ public final class Archive implements AutoCloseable {
         if (config.backups().archive().isOn()) {
             following.start();
             upkeep.start();
+            uploader.ifPresent(Uploader::start);
         }
         return this;
     }
@@ -86,12 +122,44 @@ public final class Archive implements AutoCloseable {
     }
 
     public MetricSource metrics() {
-        return _ -> {};
+        return new ArchiveMetrics(this);
+    }
+
+    /** From memory. */
+    public ArchiveStatus status() {
+        Catalog catalog = files.catalog();
+        List<Instant> starts = catalog.chains().stream().map(chain -> chain.full().time()).toList();
+        long oldest =
+                catalog.files().stream()
+                        .filter(Catalog.purgedBy(Long.MAX_VALUE))
+                        .mapToLong(ArchiveFile::after)
+                        .min()
+                        .orElse(0);
+        return new ArchiveStatus(
+                offReason(),
+                following.problem().isEmpty() ? upkeep.problem() : following.problem(),
+                starts.stream().findFirst(),
+                catalog.sizeBytes(),
+                starts.stream().skip(1).max(Comparator.naturalOrder()),
+                rehearsal.findLast(),
+                rehearsal.problem(),
+                oldest,
+                uploader.map(Uploader::status));
+    }
+
+    long gaps() {
+        return follower.gaps() + uploader.map(Uploader::gaps).orElse(0L);
+    }
+
+    /** Has every server delete its history, and the uploader the off-site one. */
+    Revision purge() {
+        return store.commitOverQuota(Transaction.put(PURGE, Bytes.EMPTY)).revision();
     }
 
     private Duration follow() throws IOException, InterruptedException {
+        writable = config.backups().hasDirectory();
         if (!offReason().isEmpty()) {
-            return BRIEF;
+            return writable ? BRIEF : Duration.ofMinutes(1);
         }
         long began = System.nanoTime();
         var prepared = new AtomicLong(began);
@@ -109,8 +177,16 @@ public final class Archive implements AutoCloseable {
 
     private Duration keepUp() throws IOException, InterruptedException {
         if (follower.isFollowing() && fulls.isDue()) {
-            fulls.take();
-            fulls.sealSecrets();
+            follower.takeFull();
+        }
+        if (follower.isFollowing()
+                && rehearsal.isDue()
+                && follower.await(store.currentRevision())) {
+            try (var source = ArchiveSource.at(new ArchiveUrl.Directory(files.directory()))) {
+                if (!rehearsal.run(source, Optional.empty(), files.catalog().lastRevision())) {
+                    follower.takeFull();
+                }
+            }
         }
         return SECOND;
     }
@@ -123,9 +199,7 @@ public final class Archive implements AutoCloseable {
         if (!store.clusterVersion().isAtLeast(ClusterVersion.ARCHIVE)) {
             return "it needs cluster version " + ClusterVersion.ARCHIVE + "; finish the upgrade";
         }
-        return config.backups().hasDirectory()
-                ? ""
-                : "the default directory is not writable; set backup-dir";
+        return writable ? "" : "the default directory is not writable; set backup-dir";
     }
 
     private Revision purgeFloor() {
@@ -158,6 +232,7 @@ public final class Archive implements AutoCloseable {
 
     @Override
     public void close() {
+        uploader.ifPresent(Uploader::close);
         upkeep.close();
         following.close();
     }

@@ -21,7 +21,7 @@ record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeByte
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
     private static final Pattern NAME =
-            Pattern.compile("(\\d{19})-(\\d{19})-([\\dT.]{19}Z)\\.(full|changes|secrets)");
+            Pattern.compile("(changes|full|secrets)-(\\d{19})-(\\d{19})-([\\dT.]{19}Z)");
 
     enum Kind {
         FULL,
@@ -42,10 +42,10 @@ record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeByte
             return parts.matches()
                     ? Optional.of(
                             new ArchiveFile(
-                                    Kind.valueOf(parts.group(4).toUpperCase(Locale.ROOT)),
-                                    Long.parseLong(parts.group(1)),
+                                    Kind.valueOf(parts.group(1).toUpperCase(Locale.ROOT)),
+                                    Long.parseLong(parts.group(3)),
                                     Long.parseLong(parts.group(2)),
-                                    TIME.parse(parts.group(3), Instant::from),
+                                    TIME.parse(parts.group(4), Instant::from),
                                     sizeBytes))
                     : Optional.empty();
         } catch (DateTimeParseException | NumberFormatException _) {
@@ -53,20 +53,27 @@ record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeByte
         }
     }
 
+    /**
+     * The text that sorts before all names but those of the segments that end before a revision.
+     */
+    static String beforeSegmentsFrom(long revision) {
+        return String.format(Locale.ROOT, "changes-%019d", revision);
+    }
+
     static boolean isOpenSegment(String name) {
-        return name.matches("\\d{19}\\.open");
+        return name.matches("open-0\\d{18}");
     }
 
     String name() {
         return kind == Kind.OPEN
-                ? String.format(Locale.ROOT, "%019d.open", after)
+                ? String.format(Locale.ROOT, "open-%019d", after)
                 : String.format(
                         Locale.ROOT,
-                        "%019d-%019d-%s.%s",
-                        after,
+                        "%s-%019d-%019d-%s",
+                        kind.name().toLowerCase(Locale.ROOT),
                         last,
-                        TIME.format(time),
-                        kind.name().toLowerCase(Locale.ROOT));
+                        after,
+                        TIME.format(time));
     }
 
     boolean isSegment() {

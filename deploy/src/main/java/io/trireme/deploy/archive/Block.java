@@ -27,9 +27,13 @@ record Block(long after, long last, Instant time, int count, Part keys, Part val
             return new Part(in.getInt(), in.getInt(), in.getInt());
         }
 
+        boolean matches(byte[] stored) {
+            return crc(stored, stored.length) == checksum;
+        }
+
         /** Empty if the bytes are not this part. */
         Optional<ByteReader> inflate(byte[] stored) {
-            if (crc(stored, stored.length) != checksum) {
+            if (!matches(stored)) {
                 return Optional.empty();
             }
             try (var inflater = new Inflater()) {

@@ -60,6 +60,15 @@ record Catalog(List<ArchiveFile> files) {
         return all(kind).reversed().stream().findFirst();
     }
 
+    /** The newest revision in any file, whether it can be restored or not. */
+    long lastRevision() {
+        return files.stream()
+                .filter(file -> file.kind() != ArchiveFile.Kind.SECRETS)
+                .mapToLong(ArchiveFile::last)
+                .max()
+                .orElse(0);
+    }
+
     long sizeBytes() {
         return files.stream().mapToLong(ArchiveFile::sizeBytes).sum();
     }

@@ -155,7 +155,7 @@ final class Follower {
         if (end.isPresent() && !outrun && !fulls.isOverLimit()) {
             return end.get();
         }
-        ArchiveFile full = fulls.take();
+        ArchiveFile full = fulls.take(_ -> {});
         outrun = false;
         fulls.expire();
         if (end.isPresent() && end.get().last() < full.last()) {
@@ -281,6 +281,18 @@ final class Follower {
             lock.unlock();
             files.close();
         }
+    }
+
+    /** Takes a full backup within the present chain. */
+    void takeFull() throws IOException, InterruptedException {
+        fulls.take(
+                revision -> {
+                    if (!await(revision)) {
+                        throw new IOException(
+                                "the archive has not caught up with its new full backup");
+                    }
+                });
+        fulls.sealSecrets();
     }
 
     /** Waits until the files hold a revision; false if that takes too long. */

@@ -7,6 +7,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.store.Backup;
+import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.backup.BackupSummary;
 
@@ -84,8 +85,13 @@ final class FullBackups {
                 .isPresent();
     }
 
+    /** Runs between the writing of a full backup and its entry into the catalog. */
+    interface BeforeAdding {
+        void run(Revision revision) throws IOException, InterruptedException;
+    }
+
     /** Writes and verifies a full backup. */
-    ArchiveFile take() throws IOException, InterruptedException {
+    ArchiveFile take(BeforeAdding before) throws IOException, InterruptedException {
         taking.lockInterruptibly();
         try (var file = NewFile.begin(files.directory().resolve("full"))) {
             // Without a quorum this fails before the work is done.
@@ -109,6 +115,7 @@ final class FullBackups {
                             "the new full backup",
                             Files.newInputStream(file.part()),
                             (FullBackup.Keys) _ -> {});
+            before.run(summary.revision());
             return files.add(file.part(), ArchiveFile.Kind.FULL, summary.revision().value(), time);
         } finally {
             taking.unlock();

@@ -34,15 +34,14 @@ final class SegmentReader implements AutoCloseable {
 
     /** Describes an open segment up to its last whole block; empty if it has none. */
     static Optional<ArchiveFile> findWhole(Path path) throws IOException {
-        long after = Long.parseUnsignedLong(path.getFileName().toString().substring(0, 19));
+        long after = Long.parseLong(path.getFileName().toString().substring("open-".length()));
         var unbounded =
                 new ArchiveFile(ArchiveFile.Kind.OPEN, after, Long.MAX_VALUE, Instant.EPOCH, 0);
         Optional<ArchiveFile> whole = Optional.empty();
         try (var reader = new SegmentReader(path, unbounded)) {
             while (reader.next()) {
                 Block block = reader.block;
-                var _ = reader.inflate(block.keys(), 0);
-                var _ = reader.inflate(block.values(), block.keys().sizeBytes());
+                reader.verify();
                 whole =
                         Optional.of(
                                 new ArchiveFile(
@@ -80,8 +79,9 @@ final class SegmentReader implements AutoCloseable {
         return block;
     }
 
-    /** The block as it is stored. */
+    /** The block as it is stored, verified. */
     byte[] stored() throws IOException {
+        verify();
         return read(offset, Math.toIntExact(block.sizeBytes()));
     }
 
@@ -118,6 +118,18 @@ final class SegmentReader implements AutoCloseable {
             }
         }
         return changes;
+    }
+
+    private void verify() throws IOException {
+        long keysOffset = offset + Block.HEADER_BYTES;
+        if (!block.keys().matches(read(keysOffset, block.keys().sizeBytes()))
+                || !block.values()
+                        .matches(
+                                read(
+                                        keysOffset + block.keys().sizeBytes(),
+                                        block.values().sizeBytes()))) {
+            throw new DamagedFileException(file.name());
+        }
     }
 
     private ByteReader inflate(Block.Part part, int skipBytes) throws IOException {

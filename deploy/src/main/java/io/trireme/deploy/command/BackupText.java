@@ -15,7 +15,12 @@ final class BackupText {
     private BackupText() {}
 
     static void print(PrintWriter out, Path file, BackupSummary backup) throws IOException {
-        out.println(file + " is a valid backup of a cluster's store:");
+        print(out, file.toString(), file, backup);
+    }
+
+    static void print(PrintWriter out, String name, Path file, BackupSummary backup)
+            throws IOException {
+        out.println(name + " is a valid backup of a cluster's store:");
         line(out, "cluster", backup.origin().clusterId());
         line(out, "made", backup.origin().createdAt() + " by " + backup.origin().createdBy());
         line(out, "revision", backup.revision().toString());

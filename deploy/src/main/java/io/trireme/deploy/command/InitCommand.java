@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.check.CheckReport;
+import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.install.Init;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.install.MachineSpec;
@@ -45,8 +46,8 @@ public final class InitCommand implements Callable<Integer> {
             names = "--restore",
             paramLabel = "FILE",
             description =
-                    "create the cluster from a backup, with the old CAs, keys and settings in FILE.secrets")
-    private Path backup;
+                    "create the cluster from a backup, with the old CAs, keys and settings in FILE.secrets, or from an archive: s3://BUCKET/PREFIX or a directory")
+    private String from;
 
     @Option(
             names = "--recovery-key",
@@ -54,6 +55,7 @@ public final class InitCommand implements Callable<Integer> {
             description = "the old cluster's recovery.key, which --restore needs")
     private Path recoveryKey;
 
+    @Mixin private RestoreSource source;
     @Mixin private MachineRun run;
 
     private record Report(
@@ -67,20 +69,39 @@ public final class InitCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Optional<Duration> lifetime = Lifetime.parse(spec, ttl);
-        if ((backup == null) != (recoveryKey == null)) {
+        if ((from == null) != (recoveryKey == null)) {
             throw new ParameterException(
                     spec.commandLine(), "pass --restore and --recovery-key together");
         }
-        Optional<Restore> restore;
+        if (from == null) {
+            if (source.hasPoint()) {
+                throw new ParameterException(
+                        spec.commandLine(), "--to-time and --to-revision need --restore");
+            }
+            return init(Optional.empty(), lifetime);
+        }
         try {
-            restore =
-                    backup == null
-                            ? Optional.empty()
-                            : Optional.of(Restore.read(backup, recoveryKey));
+            return source.withBackup(
+                    from,
+                    Optional.of(recoveryKey),
+                    spec.commandLine().getErr(),
+                    backup -> {
+                        Restore restore = Restore.read(backup, recoveryKey);
+                        return init(
+                                Optional.of(
+                                        ArchiveUrl.isArchive(from)
+                                                ? restore.from(ArchiveUrl.parse(from))
+                                                : restore),
+                                lifetime);
+                    });
         } catch (BackupFileException e) {
             spec.commandLine().getErr().println("trireme: " + e.getMessage());
             return RestoreOptions.EXIT_DAMAGED;
         }
+    }
+
+    private int init(Optional<Restore> restore, Optional<Duration> lifetime)
+            throws IOException, InterruptedException {
         return run.run(
                 machine -> {
                     MachineSpec own = options.spec(true);

@@ -86,6 +86,13 @@ final class RestoreOptions {
     private long bump = RestoredCluster.REVISION_BUMP;
 
     private BackupSummary verified;
+    private Optional<String> archive = Optional.empty();
+
+    /** Notes that the backup will be assembled from an archive, and checks the options before. */
+    void fromArchive(String url) throws IOException {
+        requirePossible();
+        archive = Optional.of(url);
+    }
 
     /**
      * Looks at all that does not depend on the backup, for before it is made.
@@ -207,7 +214,14 @@ final class RestoreOptions {
                 source.secrets().get().install(config, InstantSource.system().instant());
             }
             RestoredCluster.restoreServer(config, source);
-            out.println("Restored. Do the same on the other servers, then start all of them.");
+            out.println(
+                    "Restored. Do the same on the other servers"
+                            + archive.map(
+                                            _ ->
+                                                    ", with this archive and --to-revision "
+                                                            + verified.revision())
+                                    .orElse("")
+                            + ", then start all of them.");
         }
     }
 
@@ -254,7 +268,11 @@ final class RestoreOptions {
         BackupSummary summary = BackupReader.verify(backup);
         verified = summary;
         Revision first = firstRevision(summary);
-        BackupText.print(spec.commandLine().getOut(), backup, summary);
+        BackupText.print(
+                spec.commandLine().getOut(),
+                archive.map(url -> "What was read from " + url).orElse(backup.toString()),
+                backup,
+                summary);
         Optional<SealedSecrets> secrets =
                 recoveryKey.isPresent()
                         ? Optional.of(SealedSecrets.read(backup, summary, recoveryKey.get()))

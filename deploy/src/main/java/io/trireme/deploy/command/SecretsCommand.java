@@ -6,6 +6,7 @@ import io.trireme.deploy.encryption.SecretsStatus.Progress;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.status.ServerStatus;
 import io.trireme.deploy.status.StatusReader;
+import io.trireme.store.ClusterVersion;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,7 +57,7 @@ public final class SecretsCommand implements Runnable {
     @Command(
             name = "rotate",
             description = {
-                "Encrypts all Secrets with a new data key, and erases the old values.",
+                "Encrypts all Secrets with a new data key, and erases the old values from the store.",
                 "It turns encryption on in a cluster that has no key. The servers finish the",
                 "rotation if this command is stopped; one that is down catches up by itself."
             },
@@ -67,6 +68,11 @@ public final class SecretsCommand implements Runnable {
                             description =
                                     "also add a new key to encryption.key on every server, and change to it; all servers must be up")
                     boolean newKey,
+            @Option(
+                            names = "--purge-archive",
+                            description =
+                                    "afterwards delete all history from the archive, which otherwise keeps the old values until it expires")
+                    boolean purgeArchive,
             @Option(
                             names = "--wait",
                             paramLabel = "DURATION",
@@ -90,7 +96,14 @@ public final class SecretsCommand implements Runnable {
                             .required("generation")
                             .asLong();
             progress("Rotation " + generation + " has begun.");
-            print(await(reader, wait), output);
+            SecretsStatus after = await(reader, wait);
+            if (after.clusterVersion() >= ClusterVersion.ARCHIVE.value()) {
+                progress(
+                        purgeArchive
+                                ? ArchiveCommand.purgeAndWait(reader, wait)
+                                : "The archive keeps the old values until it expires; `trireme archive purge` deletes them.");
+            }
+            print(after, output);
             return 0;
         }
     }

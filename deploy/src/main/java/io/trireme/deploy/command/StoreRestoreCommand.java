@@ -1,16 +1,17 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ArchiveUrl;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -19,18 +20,23 @@ import java.util.concurrent.Callable;
 @Command(
         name = "restore",
         description = {
-            "Creates a new cluster from a backup.",
+            "Creates a new cluster from a backup, or from a moment in an archive.",
             "The directory must be missing or empty. With --config, it is the data directory of one server",
             "of the new cluster.",
             "The file is verified before anything is created. Nothing is started."
         },
         mixinStandardHelpOptions = true)
 public final class StoreRestoreCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
     @Mixin private RestoreOptions restore;
     @Mixin private JsonReport report;
 
-    @Parameters(paramLabel = "FILE", description = "a backup")
-    private Path file;
+    @Parameters(
+            paramLabel = "FILE",
+            description = "a backup, or an archive: s3://BUCKET/PREFIX or a directory")
+    private String from;
+
+    @Mixin private RestoreSource source;
 
     @Option(
             names = "--recovery-key",
@@ -45,10 +51,13 @@ public final class StoreRestoreCommand implements Callable<Integer> {
     }
 
     private int run(ObjectNode result) throws IOException {
-        Path backup = file.toAbsolutePath().normalize();
-        if (!Files.isRegularFile(backup)) {
-            throw new ConfigException("there is no file " + backup);
+        if (ArchiveUrl.isArchive(from)) {
+            restore.fromArchive(from);
         }
-        return restore.run(backup, recoveryKey, result);
+        return source.withBackup(
+                from,
+                recoveryKey,
+                spec.commandLine().getOut(),
+                backup -> restore.run(backup, recoveryKey, result));
     }
 }

@@ -3,6 +3,7 @@ package io.trireme.deploy.install;
 import io.trireme.api.names.IpRange;
 import io.trireme.deploy.backup.SealedSecrets;
 import io.trireme.deploy.cluster.RestoredCluster;
+import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.encryption.BackupKeys;
@@ -25,8 +26,10 @@ public final class Restore {
 
     private final RestoredCluster.Source source;
     private final SealedSecrets secrets;
+    private final String origin;
 
-    private Restore(RestoredCluster.Source source, SealedSecrets secrets) {
+    private Restore(RestoredCluster.Source source, SealedSecrets secrets, String origin) {
+        this.origin = origin;
         this.source = source;
         this.secrets = secrets;
     }
@@ -52,12 +55,18 @@ public final class Restore {
                             + ", which `init` needs; use `trireme store restore --config`");
         }
         var first = new Revision(summary.revision().value() + RestoredCluster.REVISION_BUMP);
-        return new Restore(new RestoredCluster.Source(backup, summary, first), secrets);
+        return new Restore(
+                new RestoredCluster.Source(backup, summary, first), secrets, backup.toString());
+    }
+
+    /** This restore, with the archive that its backup was assembled from. */
+    public Restore from(ArchiveUrl archive) {
+        return new Restore(source, secrets, "'" + archive + "'");
     }
 
     /** The option that selects this backup. */
     String option() {
-        return " --restore " + source.backup();
+        return " --restore " + origin;
     }
 
     /**

@@ -23,6 +23,7 @@ import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.controllers.certificates.CertificateSigner;
 import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.archive.Archive;
+import io.trireme.deploy.archive.ArchiveRoutes;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.AdvertisedAddress;
@@ -172,7 +173,14 @@ public final class Server implements AutoCloseable {
                 new MonitoringRoutes(
                         config.apiAdvertise(), store.members(), resources.reader(), kubelets);
         var report =
-                new OwnReport(config, TriremeRelease.VERSION, store, certificates, backups, health);
+                new OwnReport(
+                        config,
+                        TriremeRelease.VERSION,
+                        store,
+                        certificates,
+                        backups,
+                        archive::status,
+                        health);
         var monitor =
                 parts.add(
                         new ClusterMonitor(
@@ -197,7 +205,8 @@ public final class Server implements AutoCloseable {
                         scheduler,
                         resources.reader(),
                         resources.authorizer(),
-                        new SecretsRoutes(encryption).before(status));
+                        new SecretsRoutes(encryption)
+                                .before(new ArchiveRoutes(archive).before(status)));
         var system = new CompletableFuture<ApiClient>();
         var joins =
                 new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);

@@ -11,12 +11,22 @@ import java.util.Optional;
  * The part of {@code /trireme/v1/cluster} that {@code trireme status} shows.
  *
  * @param next what the next level needs
+ * @param offSite the time and age of the newest off-site change; empty without {@code archive-url}
  */
 public record Availability(
         Optional<Integer> failuresTolerated,
         Optional<Integer> level,
         Optional<String> next,
-        List<String> warnings) {
+        List<String> warnings,
+        Optional<JsonNode> offSite) {
+    public Availability(
+            Optional<Integer> failuresTolerated,
+            Optional<Integer> level,
+            Optional<String> next,
+            List<String> warnings) {
+        this(failuresTolerated, level, next, warnings, Optional.empty());
+    }
+
     static Availability unknown(List<String> warnings) {
         return new Availability(Optional.empty(), Optional.empty(), Optional.empty(), warnings);
     }
@@ -28,7 +38,8 @@ public record Availability(
                 Optional.of(cluster.at("/level/next"))
                         .filter(JsonNode::isString)
                         .map(JsonNode::asString),
-                cluster.path("warnings").valueStream().map(JsonNode::asString).toList());
+                cluster.path("warnings").valueStream().map(JsonNode::asString).toList(),
+                Optional.of(cluster.at("/backup/offSite")).filter(JsonNode::isObject));
     }
 
     /** The lines below the tables. */
@@ -41,6 +52,14 @@ public record Availability(
                                 "HA level "
                                         + reached
                                         + next.map(needs -> ". " + needs).orElse("")));
+        offSite.map(copy -> copy.path("ageSeconds"))
+                .ifPresent(
+                        age ->
+                                notes.add(
+                                        "newest off-site change: "
+                                                + (age.isNumber()
+                                                        ? Math.round(age.asDouble()) + " s ago"
+                                                        : "none")));
         warnings.forEach(warning -> notes.add("warning: " + warning));
         return notes;
     }
@@ -49,6 +68,7 @@ public record Availability(
         document.put("failuresTolerated", failuresTolerated.orElse(null))
                 .put("level", level.orElse(null))
                 .put("nextLevelNeeds", next.orElse(null));
+        offSite.ifPresent(copy -> document.set("offSite", copy));
         warnings.forEach(document.putArray("warnings")::add);
     }
 }

@@ -1,5 +1,6 @@
 package io.trireme.deploy.status;
 
+import io.trireme.deploy.archive.ArchiveStatus;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Members.Member;
 import io.trireme.store.StoreSpace;
@@ -8,8 +9,10 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -141,6 +144,34 @@ record ClusterDocument(
                                 .anyMatch(one -> one.backups().scheduled()))
                 .put("last", text(newest.flatMap(ClusterDocument::lastBackup)))
                 .put("server", newest.map(ServerView::name).orElse(null));
+        List<ArchiveStatus.OffSite> offSite =
+                view.servers().stream()
+                        .flatMap(server -> server.details().stream())
+                        .flatMap(
+                                one ->
+                                        one
+                                                .backups()
+                                                .archive()
+                                                .flatMap(ArchiveStatus::offSite)
+                                                .stream())
+                        .toList();
+        if (!offSite.isEmpty()) {
+            Optional<Instant> time =
+                    offSite.stream()
+                            .flatMap(one -> one.newest().stream())
+                            .max(Comparator.naturalOrder());
+            into.putObject("offSite")
+                    .put("last", text(time))
+                    .put(
+                            "ageSeconds",
+                            Times.seconds(
+                                    time.map(
+                                            last ->
+                                                    last.isAfter(view.time())
+                                                            ? Duration.ZERO
+                                                            : Duration.between(
+                                                                    last, view.time()))));
+        }
     }
 
     private void writes(ObjectNode into) {

@@ -34,6 +34,12 @@ final class ClusterWarnings {
                     warnings.add(
                             "the last backup of %s failed; see its log".formatted(server.name()));
                 }
+                details.backups()
+                        .archive()
+                        .ifPresent(
+                                archive ->
+                                        warnings.addAll(
+                                                archive.warnings(server.name(), view.time())));
                 details.lastRepair()
                         .filter(start -> start.plus(REPAIR_WARNING).isAfter(view.time()))
                         .ifPresent(

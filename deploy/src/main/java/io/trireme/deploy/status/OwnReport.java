@@ -1,5 +1,6 @@
 package io.trireme.deploy.status;
 
+import io.trireme.deploy.archive.ArchiveStatus;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ServerConfig;
@@ -26,6 +27,7 @@ public final class OwnReport {
     private final RatisStore store;
     private final CertificateRotation certificates;
     private final ScheduledBackups backups;
+    private final Supplier<ArchiveStatus> archive;
     private final OwnHealth health;
     private volatile Supplier<String> notReady = () -> "the server is starting";
 
@@ -40,12 +42,14 @@ public final class OwnReport {
             RatisStore store,
             CertificateRotation certificates,
             ScheduledBackups backups,
+            Supplier<ArchiveStatus> archive,
             OwnHealth health) {
         this.config = config;
         this.release = release;
         this.store = store;
         this.certificates = certificates;
         this.backups = backups;
+        this.archive = archive;
         this.health = health;
         this.writeCounts = store.metrics().proposals().counts();
     }
@@ -107,7 +111,10 @@ public final class OwnReport {
                 new ServerReport.Certificates(
                         certificates.findExpiry(), certificates.isRenewable()),
                 new ServerReport.Backups(
-                        backups.isScheduled(), backups.isFailing(), backups.findLast()),
+                        backups.isScheduled(),
+                        backups.isFailing(),
+                        backups.findLast(),
+                        Optional.of(archive.get())),
                 writes(),
                 Optional.of(health()),
                 store.lastRepair());

@@ -2,6 +2,8 @@ package io.trireme.deploy.status;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 
+import io.trireme.deploy.archive.ArchiveStatus;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -64,6 +66,15 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
 
     /**
      * @param failing whether the last attempt failed
+     * @param archive empty from an older server
      */
-    record Backups(boolean scheduled, boolean failing, Optional<Instant> last) {}
+    record Backups(
+            boolean scheduled,
+            boolean failing,
+            Optional<Instant> last,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ArchiveStatus> archive) {
+        Backups(boolean scheduled, boolean failing, Optional<Instant> last) {
+            this(scheduled, failing, last, Optional.empty());
+        }
+    }
 }

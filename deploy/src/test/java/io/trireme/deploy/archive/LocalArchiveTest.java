@@ -78,7 +78,7 @@ final class LocalArchiveTest {
             server.put("/k", "2");
             server.values("/k");
             server.stop();
-            Path segment = TestArchive.files(server.directory(), ".open").getFirst();
+            Path segment = TestArchive.files(server.directory(), "open-").getFirst();
             byte[] bytes = Files.readAllBytes(segment);
             Arrays.fill(bytes, bytes.length - 5, bytes.length, (byte) 0);
             Files.write(segment, bytes);
@@ -135,7 +135,7 @@ final class LocalArchiveTest {
                 server.ahead = Duration.ofHours(hours);
                 TestArchive.await(
                         () ->
-                                TestArchive.files(server.directory(), ".full").stream()
+                                TestArchive.files(server.directory(), "full-").stream()
                                         .anyMatch(
                                                 file ->
                                                         ArchiveFile.parse(
@@ -146,7 +146,7 @@ final class LocalArchiveTest {
                                                                 .time()
                                                                 .isAfter(due)));
             }
-            TestArchive.await(() -> TestArchive.files(server.directory(), ".full").size() == 5);
+            TestArchive.await(() -> TestArchive.files(server.directory(), "full-").size() == 5);
             assertEquals(List.of("at 7", "at 14", "at 21", "at 28"), server.values("/k"));
         }
     }

@@ -114,9 +114,11 @@ final class TestArchive implements AutoCloseable {
         return ((RangeOutcome.Found) store.range(RangeRequest.of(keys).at(revision))).entries();
     }
 
-    static List<Path> files(Path directory, String suffix) throws IOException {
+    static List<Path> files(Path directory, String prefix) throws IOException {
         try (var files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+            return files.filter(file -> file.getFileName().toString().startsWith(prefix))
+                    .sorted()
+                    .toList();
         }
     }
 

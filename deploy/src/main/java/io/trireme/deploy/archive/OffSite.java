@@ -1,0 +1,124 @@
+package io.trireme.deploy.archive;
+
+import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.store.Store;
+import io.trireme.store.StoreException;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * The off-site directory, as the holder of one claim changes it. Thread-safe. A request that is
+ * still on its way when the claim is lost does no harm: a name always stands for the same changes.
+ */
+final class OffSite implements AutoCloseable {
+    private final Store store;
+    private final UploaderClaim claim;
+    private final ArchiveSource source;
+    private final RecoveryKey key;
+
+    /** Without the segments before the newest full backup. */
+    private final AtomicReference<Catalog> catalog = new AtomicReference<>(Catalog.EMPTY);
+
+    OffSite(Store store, UploaderClaim claim, ArchiveUrl url, RecoveryKey key) throws IOException {
+        this.store = store;
+        this.claim = claim;
+        this.source = ArchiveSource.offSite(url.resolve(claim.directory()));
+        this.key = key;
+    }
+
+    ArchiveSource source() {
+        return source;
+    }
+
+    RecoveryKey key() {
+        return key;
+    }
+
+    Catalog catalog() {
+        return catalog.get();
+    }
+
+    boolean isHeld() {
+        return claim.isHeld(store);
+    }
+
+    void list() throws IOException {
+        catalog.set(
+                source.catalog(
+                        source.withoutSegments()
+                                .findNewest(ArchiveFile.Kind.FULL)
+                                .map(ArchiveFile::last)
+                                .orElse(Long.MAX_VALUE)));
+    }
+
+    void upload(ArchiveFile file, Storage.Content content) throws IOException {
+        requireHeld();
+        source.storage()
+                .write(
+                        file.name() + SealedFile.SUFFIX,
+                        SealedFile.sizeBytes(file.sizeBytes()),
+                        () -> SealedFile.seal(content.open(), file.name(), key));
+        catalog.updateAndGet(
+                known ->
+                        known.without(
+                                        old ->
+                                                old.name().equals(file.name())
+                                                        || (file.kind() == ArchiveFile.Kind.FULL
+                                                                && old.isSegment()
+                                                                && old.last() <= file.last()))
+                                .with(file));
+    }
+
+    /** Deletes what is too old, and what a purge has replaced. The newest chain always stays. */
+    void expire(Instant oldest, long purgeFloor) throws IOException {
+        Catalog listed = source.withoutSegments();
+        Catalog kept = listed.without(Catalog.purgedBy(purgeFloor));
+        kept = kept.without(kept.planExpired(oldest, Long.MAX_VALUE)::contains);
+        List<ArchiveFile> fulls = kept.all(ArchiveFile.Kind.FULL);
+        if (fulls.isEmpty()) {
+            return;
+        }
+        for (ArchiveFile file : listed.without(kept.files()::contains).files()) {
+            delete(file);
+        }
+        source.storage()
+                .list(
+                        "",
+                        (name, sizeBytes) -> {
+                            Optional<ArchiveFile> file = source.findFile(name, sizeBytes);
+                            boolean expired =
+                                    file.filter(
+                                                    one ->
+                                                            one.isSegment()
+                                                                    && one.last()
+                                                                            <= fulls.getFirst()
+                                                                                    .last())
+                                            .isPresent();
+                            if (expired) {
+                                delete(file.get());
+                            }
+                            return expired || file.isEmpty();
+                        });
+    }
+
+    private void delete(ArchiveFile file) throws IOException {
+        requireHeld();
+        source.storage().delete(file.name() + SealedFile.SUFFIX);
+    }
+
+    private void requireHeld() {
+        if (!isHeld()) {
+            throw new StoreException.Unavailable("another server has taken over the uploads");
+        }
+    }
+
+    @Override
+    public void close() {
+        source.close();
+    }
+}

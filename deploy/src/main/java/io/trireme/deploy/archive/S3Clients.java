@@ -1,0 +1,190 @@
+package io.trireme.deploy.archive;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.api.text.TextFiles;
+import io.trireme.deploy.config.ArchiveUrl;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * The client for an S3 URL. The SDK's default chains end at the instance metadata service, so the
+ * region, the defaults mode and the credentials are always set here.
+ */
+final class S3Clients {
+    private S3Clients() {}
+
+    static S3Client create(ArchiveUrl.S3 url) throws IOException {
+        Optional<URI> endpoint =
+                url.findOption("endpoint")
+                        .or(() -> findVariable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"))
+                        .map(URI::create);
+        var http =
+                UrlConnectionHttpClient.builder()
+                        .connectionTimeout(Duration.ofSeconds(5))
+                        .socketTimeout(Duration.ofSeconds(30))
+                        .proxyConfiguration(proxy(endpoint));
+        Optional<String> ca = url.findOption("ca").or(() -> findVariable("AWS_CA_BUNDLE"));
+        if (ca.isPresent()) {
+            TrustManager[] trust = trust(ca.get());
+            http.tlsTrustManagersProvider(() -> trust);
+        }
+        var client =
+                S3Client.builder()
+                        .httpClientBuilder(http)
+                        .defaultsMode(DefaultsMode.LEGACY)
+                        .region(
+                                Region.of(
+                                        url.findOption("region")
+                                                .or(
+                                                        () ->
+                                                                findVariable(
+                                                                        "AWS_REGION",
+                                                                        "AWS_DEFAULT_REGION"))
+                                                .orElse("us-east-1")))
+                        .crossRegionAccessEnabled(endpoint.isEmpty())
+                        .credentialsProvider(() -> credentials(url))
+                        // The files are authenticated already, and many servers reject trailing
+                        // checksums.
+                        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                        .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
+        endpoint.ifPresent(address -> client.endpointOverride(address).forcePathStyle(true));
+        if (url.findOption("instance-metadata").equals(Optional.of("true"))) {
+            client.credentialsProvider(
+                    AwsCredentialsProviderChain.of(
+                            ContainerCredentialsProvider.builder().build(),
+                            InstanceProfileCredentialsProvider.create()));
+        }
+        return client.build();
+    }
+
+    /** As in Kubernetes, a loopback address is never reached through a proxy. */
+    private static ProxyConfiguration proxy(Optional<URI> endpoint) {
+        boolean proxied =
+                endpoint.map(URI::getHost)
+                        .filter(host -> host.matches("localhost|127\\.[\\d.]+|\\[::1]"))
+                        .isEmpty();
+        return ProxyConfiguration.builder()
+                .scheme(endpoint.map(URI::getScheme).orElse("https"))
+                .useSystemPropertyValues(proxied)
+                .useEnvironmentVariablesValues(proxied)
+                .build();
+    }
+
+    /** Reads them for each request, so that a replaced file takes effect. */
+    private static AwsCredentials credentials(ArchiveUrl.S3 url) {
+        if (url.findOption("credentials").isEmpty()
+                && url.findOption("profile").isEmpty()
+                && findVariable("AWS_ACCESS_KEY_ID").isPresent()) {
+            return EnvironmentVariableCredentialsProvider.create().resolveCredentials();
+        }
+        Path file =
+                url.findOption("credentials")
+                        .or(() -> findVariable("AWS_SHARED_CREDENTIALS_FILE"))
+                        .map(Path::of)
+                        .orElseGet(
+                                () ->
+                                        Path.of(
+                                                System.getProperty("user.home"),
+                                                ".aws",
+                                                "credentials"));
+        String name =
+                url.findOption("profile").or(() -> findVariable("AWS_PROFILE")).orElse("default");
+        Map<String, String> profile = readProfile(file, name);
+        String id = profile.get("aws_access_key_id");
+        String secret = profile.get("aws_secret_access_key");
+        if (id == null || secret == null) {
+            throw SdkClientException.create(
+                    "%s needs aws_access_key_id and aws_secret_access_key under [%s]"
+                            .formatted(file, name));
+        }
+        String token = profile.get("aws_session_token");
+        return token == null
+                ? AwsBasicCredentials.create(id, secret)
+                : AwsSessionCredentials.create(id, secret, token);
+    }
+
+    private static Map<String, String> readProfile(Path file, String name) {
+        try {
+            byte[] text = TextFiles.decode(Files.readAllBytes(file)).getBytes(UTF_8);
+            return ProfileFile.builder()
+                    .type(ProfileFile.Type.CREDENTIALS)
+                    .content(new ByteArrayInputStream(text))
+                    .build()
+                    .profile(name)
+                    .map(found -> found.properties())
+                    .orElse(Map.of());
+        } catch (IOException e) {
+            throw SdkClientException.create(
+                    "no credentials: cannot read %s; name a file with ?credentials=FILE, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add ?instance-metadata=true"
+                            .formatted(file),
+                    e);
+        } catch (IllegalArgumentException | IllegalStateException _) {
+            // The parser's message could quote a secret.
+            throw SdkClientException.create(file + " is not an AWS credentials file");
+        }
+    }
+
+    private static TrustManager[] trust(String file) throws IOException {
+        try {
+            var certificates =
+                    CertificateFactory.getInstance("X.509")
+                            .generateCertificates(
+                                    new ByteArrayInputStream(
+                                            TextFiles.decode(Files.readAllBytes(Path.of(file)))
+                                                    .getBytes(UTF_8)));
+            var store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (var certificate : certificates) {
+                store.setCertificateEntry("ca-" + store.size(), certificate);
+            }
+            var factory =
+                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(store);
+            return factory.getTrustManagers();
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IOException(
+                    "cannot read the bucket's CA certificates from " + file + ": " + e, e);
+        }
+    }
+
+    /** The first of these environment variables that is set. */
+    private static Optional<String> findVariable(String... names) {
+        return Stream.of(names)
+                .map(System::getenv)
+                .filter(value -> value != null && !value.isBlank())
+                .map(String::strip)
+                .findFirst();
+    }
+}

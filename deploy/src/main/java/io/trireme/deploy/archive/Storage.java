@@ -1,0 +1,46 @@
+package io.trireme.deploy.archive;
+
+import io.trireme.deploy.config.ArchiveUrl;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A directory or a bucket's prefix. A file is there whole or not at all. Thread-safe. */
+interface Storage extends AutoCloseable {
+    /** Opens the same content again for each attempt. */
+    interface Content {
+        InputStream open() throws IOException;
+    }
+
+    /** Takes a listed file; returns false to stop. */
+    interface Visitor {
+        boolean visit(String name, long sizeBytes) throws IOException;
+    }
+
+    /** Contacts nothing yet. */
+    static Storage open(ArchiveUrl url) throws IOException {
+        return switch (url) {
+            case ArchiveUrl.Directory(Path path) -> new DirectoryStorage(path);
+            case ArchiveUrl.S3 bucket -> S3Storage.open(bucket);
+        };
+    }
+
+    /** Visits the files whose names sort after a text, in order. */
+    void list(String after, Visitor visitor) throws IOException;
+
+    List<String> directories() throws IOException;
+
+    /**
+     * @throws NoSuchFileException if the file is missing
+     */
+    InputStream read(String name) throws IOException;
+
+    void write(String name, long sizeBytes, Content content) throws IOException;
+
+    void delete(String name) throws IOException;
+
+    @Override
+    void close();
+}

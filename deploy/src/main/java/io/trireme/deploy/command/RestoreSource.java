@@ -1,0 +1,143 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.archive.ArchiveSource;
+import io.trireme.deploy.archive.DamagedFileException;
+import io.trireme.deploy.archive.Replay;
+import io.trireme.deploy.archive.RestorePoint;
+import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.deploy.pki.RecoveryKey;
+
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The options that pick a moment of an archive, for every command that restores. */
+final class RestoreSource {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+            names = "--to-time",
+            paramLabel = "TIME",
+            description =
+                    "restore an archive to this time: RFC 3339, a local time, or like \"10m ago\" (default: its newest change)")
+    private Optional<String> time = Optional.empty();
+
+    @Option(
+            names = "--to-revision",
+            paramLabel = "N",
+            description = "restore an archive to this revision")
+    private Optional<Long> revision = Optional.empty();
+
+    @Option(
+            names = "--work",
+            paramLabel = "DIR",
+            description =
+                    "where to assemble the backup from an archive; needs the store's size free (default: /var/tmp, or the temporary directory)")
+    private Optional<Path> work = Optional.empty();
+
+    /** A restore from a backup file; returns the exit code. */
+    interface Work<E extends Exception> {
+        int run(Path backup) throws IOException, E;
+    }
+
+    boolean hasPoint() {
+        return time.isPresent() || revision.isPresent();
+    }
+
+    /** Runs a restore on a backup file, or on one that is assembled from an archive. */
+    <E extends Exception> int withBackup(
+            String from, Optional<Path> recoveryKey, PrintWriter out, Work<E> restore)
+            throws IOException, E {
+        if (!ArchiveUrl.isArchive(from)) {
+            Path backup = Path.of(from).toAbsolutePath().normalize();
+            if (!Files.isRegularFile(backup)) {
+                throw new ConfigException("there is no file " + backup);
+            }
+            if (hasPoint()) {
+                throw new ConfigException(
+                        "--to-time and --to-revision need an archive's directory or URL, but "
+                                + backup
+                                + " is a file");
+            }
+            return restore.run(backup);
+        }
+        Consumer<String> progress =
+                line -> {
+                    out.println(line);
+                    out.flush();
+                };
+        RestorePoint point = point(progress);
+        Optional<RecoveryKey> key =
+                recoveryKey.isPresent()
+                        ? Optional.of(RecoveryKey.read(recoveryKey.get()))
+                        : Optional.empty();
+        Path directory = Files.createTempDirectory(workParent(), "trireme-restore-");
+        var cleanup = Thread.ofPlatform().unstarted(() -> delete(directory));
+        Runtime.getRuntime().addShutdownHook(cleanup);
+        try {
+            Path backup;
+            try (var source = ArchiveSource.open(ArchiveUrl.parse(from))) {
+                backup = new Replay(source, key, directory, progress).to(point);
+            }
+            return restore.run(backup);
+        } catch (DamagedFileException e) {
+            spec.commandLine().getErr().println("trireme: " + e.getMessage());
+            return RestoreOptions.EXIT_DAMAGED;
+        } finally {
+            delete(directory);
+            Runtime.getRuntime().removeShutdownHook(cleanup);
+        }
+    }
+
+    private RestorePoint point(Consumer<String> progress) {
+        if (time.isPresent() && revision.isPresent()) {
+            throw new ConfigException("pass --to-time or --to-revision, not both");
+        }
+        if (time.isEmpty()) {
+            return revision.<RestorePoint>map(RestorePoint.AtRevision::new)
+                    .orElseGet(RestorePoint.Latest::new);
+        }
+        ZoneId zone = ZoneId.systemDefault();
+        var point =
+                RestorePoint.AtTime.parse(
+                        time.get(),
+                        InstantSource.system().instant().truncatedTo(ChronoUnit.MILLIS),
+                        zone);
+        progress.accept(
+                "--to-time is %s, which is %s in %s."
+                        .formatted(
+                                point.time(), point.time().atZone(zone).toLocalDateTime(), zone));
+        return point;
+    }
+
+    /** The temporary directory is often in memory. */
+    private Path workParent() {
+        if (work.isPresent() && !Files.isDirectory(work.get())) {
+            throw new ConfigException("there is no directory " + work.get());
+        }
+        return work.or(() -> Optional.of(Path.of("/var/tmp")).filter(Files::isWritable))
+                .orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
+    }
+
+    private void delete(Path directory) {
+        try {
+            PrivateFolder.delete(directory);
+        } catch (IOException | UncheckedIOException e) {
+            spec.commandLine().getErr().println("trireme: cannot delete " + directory + ": " + e);
+        }
+    }
+}
