@@ -53,6 +53,17 @@
               <outputDirectory>${dist}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
               <excludeArtifactIds>rocksdbjni</excludeArtifactIds>
+              <excludeGroupIds>software.amazon</excludeGroupIds>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- With their group, since names such as `utils` and `annotations` say nothing. -->
+            <id>distribution-s3</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputDirectory>${dist}/lib</outputDirectory>
+              <includeGroupIds>software.amazon</includeGroupIds>
+              <prependGroupId>true</prependGroupId>
             </configuration>
           </execution>
         </executions>

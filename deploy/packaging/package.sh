@@ -17,7 +17,7 @@ root=${here%/deploy/packaging}
 modules=java.base,java.desktop,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml
 modules+=,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.management.jfr,jdk.naming.dns
 modules+=,jdk.net,jdk.security.auth,jdk.unsupported
-size_max=$((150 << 20))
+size_max=$((165 << 20))
 
 # Links the runtime once for each JDK and list of modules, and prints its directory.
 runtime() {

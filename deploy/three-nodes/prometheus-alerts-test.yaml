@@ -150,6 +150,31 @@ tests:
             exp_annotations: {summary: "bad has no recent backup. Its log says why: look for \"backup failed\"."}
   - interval: 1m
     input_series:
+      - {series: 'trireme_archive_offsite_enabled{job="bad",instance="a"}', values: 1x30}
+      - {series: 'trireme_archive_offsite_timestamp_seconds{job="bad",instance="a"}', values: 60x30}
+      - {series: 'trireme_archive_offsite_enabled{job="good",instance="uploader"}', values: 1x30}
+      - {series: 'trireme_archive_offsite_timestamp_seconds{job="good",instance="uploader"}', values: 0+60x30}
+      - {series: 'trireme_archive_offsite_enabled{job="good",instance="other"}', values: 1x30}
+      - {series: 'trireme_archive_offsite_timestamp_seconds{job="good",instance="other"}', values: 0x30}
+      - {series: 'trireme_archive_offsite_enabled{job="off",instance="a"}', values: 0x30}
+      - {series: 'trireme_archive_offsite_timestamp_seconds{job="off",instance="a"}', values: 0x30}
+      - {series: 'trireme_archive_failing{job="trireme",instance="bad"}', values: 0x30}
+      - {series: 'trireme_archive_rehearsal_failed{job="trireme",instance="bad"}', values: 1x30}
+      - {series: 'trireme_archive_failing{job="trireme",instance="good"}', values: 0x30}
+      - {series: 'trireme_archive_rehearsal_failed{job="trireme",instance="good"}', values: 0x30}
+    alert_rule_test:
+      - alertname: TriremeOffSiteBehind
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: ticket}
+            exp_annotations: {summary: "Recent changes are not off site. `trireme status` says why."}
+      - alertname: TriremeArchiveFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: trireme, instance: bad, severity: ticket}
+            exp_annotations: {summary: "The archive of bad is paused or failed its rehearsal. `trireme archive status` says why."}
+  - interval: 1m
+    input_series:
       - {series: 'apiserver_request_total{code="500"}', values: 0+10x30}
       - {series: 'apiserver_request_total{code="200"}', values: 0+90x30}
     alert_rule_test:

@@ -94,6 +94,18 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} has no recent backup. Its log says why: look for \"backup failed\"."
+      - alert: TriremeOffSiteBehind
+        expr: time() - max by (job) (trireme_archive_offsite_timestamp_seconds and trireme_archive_offsite_enabled == 1) > 300
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Recent changes are not off site. `trireme status` says why."
+      - alert: TriremeArchiveFailing
+        expr: trireme_archive_failing + trireme_archive_rehearsal_failed > 0
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The archive of {{ $labels.instance }} is paused or failed its rehearsal. `trireme archive status` says why."
       - alert: TriremeApiErrors
         expr: sum(rate(apiserver_request_total{code=~"5.."}[5m])) / sum(rate(apiserver_request_total[5m])) > 0.05
         for: 5m

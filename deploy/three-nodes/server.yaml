@@ -104,6 +104,14 @@ etcd-bind: 127.0.0.1:2379
 # backup-interval: 6h
 # backup-retention: 8
 
+# The archive of changes, in backup-dir: how far back it reaches (0 switches it off), its size limit, where a
+# sealed copy goes and for how long, and how often a restore is rehearsed.
+# archive-retention: 24h
+# archive-max-bytes: 4GiB
+# archive-url: s3://backups/prod?region=eu-west-1&credentials=/etc/trireme/s3-credentials
+# archive-url-retention: 168h
+# archive-rehearsal-interval: 24h
+
 # Static bearer tokens, one `token,user,uid,"group1,group2"` per line. Optional.
 # token-file: /etc/trireme/tokens.csv
 

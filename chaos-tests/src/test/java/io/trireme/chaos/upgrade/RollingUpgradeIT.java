@@ -54,18 +54,16 @@ final class RollingUpgradeIT {
         try (var workload = Workload.start(cluster.endpoints(), NAMESPACE, "upgrade")) {
             long begun = System.nanoTime();
             upgrade.upgradeAll();
-            assertEquals(List.of(oldVersion, 2, 2, 2), upgrade.versions());
+            assertEquals(List.of(oldVersion, 3, 3, 3), upgrade.versions());
 
             upgrade.rollBack("server-1");
-            assertEquals(List.of(oldVersion, oldVersion, 2, 2), upgrade.versions());
-            if (oldVersion < 2) {
-                assertFails(1, "upgrade these servers first: server-1", upgrade.finish());
-            }
+            assertEquals(List.of(oldVersion, oldVersion, 3, 3), upgrade.versions());
+            assertFails(1, "upgrade these servers first: server-1", upgrade.finish());
 
             upgrade.upgrade("server-1");
             upgrade.finish().requireSuccess();
             long finished = System.nanoTime();
-            assertEquals(List.of(2, 2, 2, 2), upgrade.versions());
+            assertEquals(List.of(3, 3, 3, 3), upgrade.versions());
             await().atMost(RollingUpgrade.LIMIT)
                     .until(() -> workload.acknowledgedSince(finished) >= 10);
 
@@ -87,7 +85,7 @@ final class RollingUpgradeIT {
         Path config = cluster.folder().resolve(server).resolve("server.yaml");
         assertFails(
                 EXIT_DATA,
-                "another format (trireme-store 5)",
+                "another format (trireme-store 6)",
                 upgrade.release().run("server", "--config=" + config));
 
         cluster.trireme("store member remove", server).requireSuccess();

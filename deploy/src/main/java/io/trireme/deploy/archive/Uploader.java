@@ -1,5 +1,6 @@
 package io.trireme.deploy.archive;
 
+import java.io.FileNotFoundException;
 import io.trireme.deploy.config.ArchiveSettings;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.RecoveryKey;
@@ -121,7 +122,7 @@ final class Uploader implements AutoCloseable {
         return parts.store.status().role() == StoreStatus.Role.LEADER;
     }
 
-    private Duration upload() throws IOException {
+    private Duration upload() throws IOException, InterruptedException {
         if (!leads()) {
             release();
             return POLL;
@@ -184,7 +185,7 @@ final class Uploader implements AutoCloseable {
         secretsSent = Optional.empty();
     }
 
-    private Duration uploadNext(OffSite remote) throws IOException {
+    private Duration uploadNext(OffSite remote) throws IOException, InterruptedException {
         // In this order, so that no file with a purge's own revision passes the filter.
         Catalog own = parts.files.catalog();
         Predicate<ArchiveFile> purgedFiles = Catalog.purgedBy(parts.purgeFloor.get().value());
@@ -226,8 +227,7 @@ final class Uploader implements AutoCloseable {
     }
 
     /** Uploads the blocks after a revision as one segment; returns whether that was all. */
-    private boolean uploadChanges(OffSite remote, List<ArchiveFile> segments, long position)
-            throws IOException {
+    private boolean uploadChanges(OffSite remote, List<ArchiveFile> segments, long position) throws IOException, InterruptedException {
         var out = new ByteArrayOutputStream();
         out.write(SegmentReader.HEADER.array());
         var blocks = new ArrayList<Block>();
@@ -239,11 +239,9 @@ final class Uploader implements AutoCloseable {
                             ? block.last() > position
                             : block.after() == blocks.getLast().last()) {
                         out.write(reader.stored());
-                        blocks.add(block);
-                    }
-                }
-            }
-            if (out.size() >= SEGMENT_BYTES) {
+                        blocks.add(block); } } } catch (DamagedFileException | FileNotFoundException e) {
+replace(segment);
+throw e; } if (out.size() >= SEGMENT_BYTES) {
                 break;
             }
         }
@@ -261,7 +259,12 @@ final class Uploader implements AutoCloseable {
         return last.last() >= segments.getLast().last();
     }
 
-    private void copy(ArchiveFile file, OffSite remote) throws IOException {
+    /** A segment that cannot be read would hold up all later ones; a new chain goes around it. */
+private void replace(ArchiveFile segment) throws IOException, InterruptedException {
+if (segment.kind() == ArchiveFile.Kind.CHANGES) { parts.follower.takeFull(); parts.files.delete(List.of(segment)); }
+}
+
+private void copy(ArchiveFile file, OffSite remote) throws IOException {
         remote.upload(file, () -> Files.newInputStream(parts.files.path(file)));
     }
 

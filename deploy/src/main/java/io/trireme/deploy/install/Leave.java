@@ -4,6 +4,7 @@ import io.trireme.api.text.TextFiles;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
+import io.trireme.deploy.backup.BackupDirectory;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** {@code trireme leave}: takes this machine out of its cluster, and deletes its state. */
 public final class Leave {
@@ -98,9 +100,13 @@ public final class Leave {
                     e);
         }
         MachineFiles files = machine.files();
-        planRecoveryKey(server);
+        // The other servers have the same history, unless this may be the last copy.
+        Optional<Path> archive =
+                server.filter(_ -> !options.force() && !options.deleteCluster())
+                        .map(config -> new BackupDirectory(config).archive());
+        planRecoveryKey(server, archive);
         String state =
-                files.ownState().stream()
+                Stream.concat(files.ownState().stream(), archive.stream())
                         .filter(Files::exists)
                         .map(Path::toString)
                         .collect(Collectors.joining(", "));
@@ -108,14 +114,34 @@ public final class Leave {
                 new Step(
                         "stop the services, remove pods and network rules, and delete the services' log files and "
                                 + state,
-                        () -> machine.wipe(options.force())));
+                        () -> {
+                            machine.wipe(options.force());
+                            if (archive.isPresent()) {
+                                MachineFiles.delete(archive.get());
+                                MachineFiles.deleteIfEmpty(archive.get());
+                                MachineFiles.deleteIfEmpty(files.backups());
+                                MachineFiles.deleteIfEmpty(files.serverState());
+                            }
+                        }));
+    }
+
+    private static boolean hasOtherFiles(Path directory, Optional<Path> deleted)
+            throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return false;
+        }
+        try (var files = Files.list(directory)) {
+            return files.anyMatch(
+                    file -> !file.endsWith("lost+found") && !deleted.equals(Optional.of(file)));
+        }
     }
 
     /** Backups cannot be restored on new machines without their key, which is in pki-dir. */
-    private void planRecoveryKey(Optional<ServerConfig> server) throws IOException {
+    private void planRecoveryKey(Optional<ServerConfig> server, Optional<Path> deletedArchive)
+            throws IOException {
         MachineFiles files = machine.files();
         Path backups = server.map(config -> config.backups().directory()).orElse(files.backups());
-        boolean hasBackups = MachineFiles.hasContent(backups);
+        boolean hasBackups = hasOtherFiles(backups, deletedArchive);
         boolean mayBeLastCopy = options.force() || options.deleteCluster();
         if (!(hasBackups || mayBeLastCopy) || !Files.exists(files.recoveryKey())) {
             return;

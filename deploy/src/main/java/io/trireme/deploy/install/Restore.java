@@ -61,7 +61,8 @@ public final class Restore {
 
     /** This restore, with the archive that its backup was assembled from. */
     public Restore from(ArchiveUrl archive) {
-        return new Restore(source, secrets, "'" + archive + "'");
+        return new Restore(
+                source, secrets, "'" + archive + "' --to-revision " + source.expected().revision());
     }
 
     /** The option that selects this backup. */

@@ -29,6 +29,15 @@ export function facts(snapshot) {
                     : "scheduled"
                 : "not scheduled",
         ],
+        ...(backup.offSite
+            ? [
+                  [
+                      "Off site",
+                      backup.offSite.last ? `${since(backup.offSite.last, snapshot)} ago` : "None",
+                      "the newest change",
+                  ],
+              ]
+            : []),
         [
             "Certificates",
             expiry === null ? UNKNOWN : expiry > 0 ? duration(expiry) : "Expired",

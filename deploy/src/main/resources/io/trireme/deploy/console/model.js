@@ -44,7 +44,8 @@
  * @property {Leader[]} leaders
  * @property {string[]} warnings
  * @property {{usedBytes: number | null, quotaBytes: number | null, full: boolean}} store
- * @property {{scheduled: boolean, last: string | null, server: string | null}} backup
+ * @property {{scheduled: boolean, last: string | null, server: string | null,
+ *     offSite?: {last: string | null}}} backup
  * @property {{total: number | null, ready: number | null} | null} nodes
  * @property {Writes | null} writes
  * @property {{reached: number, next: string | null,

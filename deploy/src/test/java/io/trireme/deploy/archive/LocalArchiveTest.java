@@ -3,10 +3,14 @@ package io.trireme.deploy.archive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.trireme.deploy.encryption.Rotations;
+import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
+import io.trireme.store.Transaction;
+import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 
@@ -122,6 +127,64 @@ final class LocalArchiveTest {
             server.put("/k", "new");
             assertEquals(List.of("new"), server.values("/k"));
             assertEquals(2, TestArchive.files(server.directory().getParent(), "").size());
+        }
+    }
+
+    @Test
+    void retiredKeysStillDecryptAfterARestart() throws IOException, InterruptedException {
+        var store = new InMemoryStore();
+        EncryptionKey.addAll(
+                EncryptionKey.file(Files.createDirectories(directory.resolve("pki"))),
+                List.of(EncryptionKey.generate()));
+        Bytes key = Bytes.utf8("/registry/core/secrets/default/s");
+        try (var server = new TestArchive(directory, store)) {
+            server.encryption.start();
+            server.encryption.store().commit(Transaction.put(key, Bytes.utf8("{\"a\":1}")));
+            TestArchive.await(
+                    () -> server.isStored("/trireme/encryption/keyring", "CLEAN|ERASING"));
+            server.start();
+            server.encryption.store().commit(Transaction.put(key, Bytes.utf8("{\"a\":2}")));
+            server.delete(key.toUtf8());
+            Rotations.begin(server.encryption);
+            TestArchive.await(
+                    () ->
+                            server.isStored(
+                                    "/trireme/encryption/keyring", "\"generation\":2.*ERASING"));
+        }
+        try (var server = new TestArchive(directory, store).start()) {
+            assertEquals(List.of("{\"a\":2}", "-"), server.values(key.toUtf8()));
+        }
+    }
+
+    @Test
+    void shortDiskPausesTheArchiveUntilThereIsRoom() throws IOException, InterruptedException {
+        try (var server = new TestArchive(directory).start()) {
+            server.freeBytes = 1 << 20;
+            TestArchive.await(() -> server.archive.status().problem().contains("is short"));
+            server.put("/k", "meanwhile");
+            server.freeBytes = 1L << 40;
+            assertEquals(List.of("meanwhile"), server.values("/k"));
+        }
+    }
+
+    @Test
+    void sizeLimitDropsTheOldestChanges() throws IOException, InterruptedException {
+        try (var server = new TestArchive(directory, "--archive-max-bytes=1048576").start()) {
+            var random = new Random(2);
+            byte[] value = new byte[50_000];
+            for (int i = 0; i < 50; i++) {
+                random.nextBytes(value);
+                server.put("/k", Base64.getEncoder().encodeToString(value));
+            }
+            TestArchive.await(
+                    () ->
+                            server.archive
+                                            .history()
+                                            .spans()
+                                            .getFirst()
+                                            .first()
+                                            .isAfter(Revision.INITIAL)
+                                    && server.archive.status().sizeBytes() <= 1 << 20);
         }
     }
 

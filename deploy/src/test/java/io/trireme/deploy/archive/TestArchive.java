@@ -114,6 +114,11 @@ final class TestArchive implements AutoCloseable {
         return ((RangeOutcome.Found) store.range(RangeRequest.of(keys).at(revision))).entries();
     }
 
+    boolean isStored(String key, String pattern) {
+        return stored(KeyRange.single(Bytes.utf8(key)), Revision.ZERO).stream()
+                .anyMatch(entry -> entry.value().toUtf8().matches(".*(" + pattern + ").*"));
+    }
+
     static List<Path> files(Path directory, String prefix) throws IOException {
         try (var files = Files.list(directory)) {
             return files.filter(file -> file.getFileName().toString().startsWith(prefix))

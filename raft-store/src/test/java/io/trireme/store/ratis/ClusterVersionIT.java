@@ -39,7 +39,7 @@ class ClusterVersionIT {
         try (var group = group(Optional.empty(), 1).openAll()) {
             String id = group.ids().getFirst();
             awaitCurrent(group);
-            assertEquals("trireme-store 5", format(group, id));
+            assertEquals("trireme-store 6", format(group, id));
             assertEquals(CURRENT, backupVersion(group.store(id)));
             group.close(id);
             assertEquals(CURRENT, group.open(id).clusterVersion());
@@ -66,7 +66,7 @@ class ClusterVersionIT {
             group.open(follower);
             awaitOutcome(group, new VersionOutcome.Reached(CURRENT).toString());
             awaitCurrent(group);
-            assertEquals("trireme-store 5", format(group, follower));
+            assertEquals("trireme-store 6", format(group, follower));
 
             var planned = leader.members().dryRun().remove(follower);
             assertEquals(

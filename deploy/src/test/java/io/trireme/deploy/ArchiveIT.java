@@ -1,0 +1,260 @@
+package io.trireme.deploy;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.archive.ArchiveRoutes;
+import io.trireme.deploy.archive.ArchiveSource;
+import io.trireme.deploy.archive.Replay;
+import io.trireme.deploy.archive.RestorePoint;
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.cluster.LocalSettings;
+import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.store.KeyValue;
+import io.trireme.store.LeaseId;
+import io.trireme.store.backup.BackupReader;
+import io.trireme.store.core.AuthRows;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** One real server with its archive in another directory, through the commands. */
+@Timeout(300)
+final class ArchiveIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final String MAPS = "/api/v1/namespaces/default/configmaps";
+    private static final String SECRETS = "/api/v1/namespaces/default/secrets";
+    private static final String MAP_KEYS = "/registry/core/configmaps/default/";
+
+    @TempDir private Path root;
+
+    @Test
+    void restoresEqualWhatAClientRecorded() throws Exception {
+        Path offSite = Files.createDirectory(root.resolve("off-site"));
+        Path old = root.resolve("old");
+        var cluster = LocalCluster.forThisProcess(old, 1);
+        LocalSettings.change(
+                cluster,
+                Map.of("archive-url", offSite.toString(), "archive-rehearsal-interval", "2s"),
+                List.of());
+        Path key = RecoveryKey.file(old.resolve("pki"));
+        var random = new Random(55);
+        var recorded = new TreeMap<Long, Map<String, String>>();
+        try (var server = Server.start(cluster)) {
+            await().atMost(LIMIT)
+                    .until(
+                            () ->
+                                    run("status", "--dir=" + old)
+                                            .matches("(?s).*newest off-site change: \\d+ s ago.*"));
+            server.call("POST", SECRETS, "{'metadata':{'name':'s'},'data':{'a':'b2xk'}}");
+            for (int i = 0; i < 200; i++) {
+                String name = "m" + random.nextInt(15);
+                if (random.nextInt(4) == 0) {
+                    server.call("DELETE", MAPS + "/" + name, "");
+                } else {
+                    String map = "{'metadata':{'name':'%s'},'data':{'a':'%d'}}".formatted(name, i);
+                    boolean exists = server.call("GET", MAPS + "/" + name, "").has("data");
+                    server.call(exists ? "PUT" : "POST", exists ? MAPS + "/" + name : MAPS, map);
+                }
+                JsonNode list = server.call("GET", MAPS, "");
+                recorded.put(list.at("/metadata/resourceVersion").asLong(), versions(list));
+            }
+            server.call("DELETE", SECRETS + "/s", "");
+            assertTrue(
+                    run("secrets", "rotate", "--new-key", "--dir=" + old)
+                            .contains("The archive keeps the old values"));
+            await().atMost(LIMIT)
+                    .until(
+                            () ->
+                                    ArchiveSource.stretches(new ArchiveUrl.Directory(offSite))
+                                                    .getLast()
+                                                    .lastRevision()
+                                            >= recorded.lastKey());
+            Instant written = Instant.now();
+            await().atMost(LIMIT)
+                    .untilAsserted(
+                            () -> {
+                                JsonNode status = server.call("GET", ArchiveRoutes.STATUS, "");
+                                for (String field : List.of("/rehearsed", "/offSite/rehearsed")) {
+                                    assertTrue(
+                                            Instant.parse(
+                                                            status.at(field)
+                                                                    .asString(
+                                                                            Instant.EPOCH
+                                                                                    .toString()))
+                                                    .isAfter(written),
+                                            status::toString);
+                                }
+                            });
+            assertTrue(run("archive", "status", "--dir=" + old).contains("off site, by server-1"));
+        }
+
+        var revisions = new ArrayList<>(recorded.keySet());
+        Collections.shuffle(revisions, random);
+        for (int i = 0; i < 50; i++) {
+            Path from =
+                    i % 2 == 0 ? offSite : cluster.configuration("server-1").backups().directory();
+            assertEquals(
+                    recorded.get(revisions.get(i)), restoredVersions(from, key, revisions.get(i)));
+        }
+
+        Path fresh = root.resolve("new");
+        Function<String, String[]> restore =
+                point ->
+                        new String[] {
+                            "store",
+                            "restore",
+                            offSite.toString(),
+                            "--recovery-key=" + key,
+                            point,
+                            "--dir=" + fresh,
+                            "--servers=1",
+                            "--nodes=0",
+                            "--port=0"
+                        };
+        new CommandRun()
+                .assertSaid(78, "The nearest point that can is", restore.apply("--to-time=1h ago"));
+        assertFalse(Files.exists(fresh));
+        run(restore.apply("--to-revision=" + revisions.getFirst()));
+        var ancestor = ArchiveSource.stretches(new ArchiveUrl.Directory(offSite));
+        try (var server = Server.start(LocalCluster.forThisProcess(fresh, 1))) {
+            assertEquals(
+                    recorded.get(revisions.getFirst()), versions(server.call("GET", MAPS, "")));
+            assertEquals("b2xk", server.call("GET", SECRETS + "/s", "").at("/data/a").asString());
+            run("archive", "purge", "--yes", "--dir=" + fresh);
+        }
+        var both = ArchiveSource.stretches(new ArchiveUrl.Directory(offSite));
+        assertEquals(ancestor.size() + 1, both.size());
+        assertTrue(both.containsAll(ancestor), both::toString);
+    }
+
+    /** Each ConfigMap's resourceVersion and data. */
+    private static Map<String, String> versions(JsonNode list) {
+        return list.path("items")
+                .valueStream()
+                .collect(
+                        Collectors.toMap(
+                                map -> map.at("/metadata/name").asString(),
+                                map ->
+                                        map.at("/metadata/resourceVersion").asString()
+                                                + map.path("data")));
+    }
+
+    private Map<String, String> restoredVersions(Path from, Path key, long revision)
+            throws IOException {
+        var versions = new TreeMap<String, String>();
+        try (var source = ArchiveSource.open(new ArchiveUrl.Directory(from))) {
+            var replay =
+                    new Replay(
+                            source,
+                            Optional.of(RecoveryKey.read(key)),
+                            Files.createTempDirectory(root, "work"),
+                            _ -> {});
+            BackupReader.read(
+                    replay.to(new RestorePoint.AtRevision(revision)),
+                    new BackupReader.Content() {
+                        @Override
+                        public void lease(LeaseId id, long ttlSeconds) {}
+
+                        @Override
+                        public void auth(AuthRows.SavedRow saved) {}
+
+                        @Override
+                        public void key(KeyValue entry) {
+                            String name = entry.key().toUtf8();
+                            if (name.startsWith(MAP_KEYS)) {
+                                versions.put(
+                                        name.substring(MAP_KEYS.length()),
+                                        entry.modified().toString()
+                                                + JsonMapper.shared()
+                                                        .readTree(entry.value().array())
+                                                        .path("data"));
+                            }
+                        }
+                    });
+        }
+        return versions;
+    }
+
+    private static String run(String... arguments) {
+        var command = new CommandRun();
+        assertEquals(0, command.run(arguments), () -> command.out + "\n" + command.err);
+        return command.out + "\n" + command.err;
+    }
+
+    private record Server(ControlPlane plane, HttpClient http, String address)
+            implements AutoCloseable {
+        static Server start(LocalCluster cluster) throws IOException {
+            cluster.processes().register("server-1", ProcessHandle.current());
+            var admin = cluster.admin();
+            var config = cluster.configuration("server-1");
+            var server =
+                    new Server(
+                            ControlPlane.open(config, InstantSource.system(), new SecureRandom()),
+                            HttpClient.newBuilder()
+                                    .sslContext(
+                                            TlsContexts.mutual(
+                                                    admin.ca(), admin.certificate(), admin.key()))
+                                    .build(),
+                            "https://" + config.apiBind());
+            await().atMost(LIMIT)
+                    .ignoreExceptions()
+                    .until(
+                            () ->
+                                    server.call("GET", "/trireme/v1/status", "")
+                                                    .path("ready")
+                                                    .asBoolean()
+                                            && server.call("GET", MAPS, "").path("items").size()
+                                                    > 0);
+            return server;
+        }
+
+        JsonNode call(String method, String path, String body)
+                throws IOException, InterruptedException {
+            var request =
+                    HttpRequest.newBuilder(URI.create(address + path))
+                            .header("Content-Type", "application/json")
+                            .method(
+                                    method,
+                                    HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
+            var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            assertTrue(response.statusCode() < 300 || response.statusCode() == 404, response::body);
+            return JsonMapper.shared().readTree(response.body());
+        }
+
+        @Override
+        public void close() {
+            http.close();
+            plane.close();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.trireme.deploy.archive;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Instant;
+import java.util.List;
+
+final class CatalogTest {
+    private static ArchiveFile full(long revision) {
+        return new ArchiveFile(
+                ArchiveFile.Kind.FULL, revision, revision, Instant.ofEpochSecond(revision), 100);
+    }
+
+    private static ArchiveFile changes(long after, long last) {
+        return new ArchiveFile(
+                ArchiveFile.Kind.CHANGES, after, last, Instant.ofEpochSecond(last), 10);
+    }
+
+    private static final Catalog THREE =
+            new Catalog(
+                    List.of(
+                            full(10),
+                            changes(10, 15),
+                            changes(15, 25),
+                            full(20),
+                            changes(22, 30),
+                            full(30),
+                            changes(30, 35)));
+
+    @Test
+    void overlappingSegmentsFormOneChainAndAHoleEndsIt() {
+        assertEquals(
+                List.of(35L), THREE.chains().stream().map(chain -> chain.end().last()).toList());
+        assertEquals(
+                List.of(15L, 20L, 35L),
+                THREE.without(changes(15, 25)::equals).chains().stream()
+                        .map(chain -> chain.end().last())
+                        .toList());
+    }
+
+    @Test
+    void retentionKeepsTheFullBackupBeforeItsStartAndTheSegmentAcrossIt() {
+        assertEquals(List.of(), THREE.planExpired(Instant.ofEpochSecond(19), Long.MAX_VALUE));
+        assertEquals(
+                List.of(full(10), changes(10, 15)),
+                THREE.planExpired(Instant.ofEpochSecond(29), Long.MAX_VALUE));
+    }
+
+    @Test
+    void sizeLimitDropsOldChainsButNeverTheNewest() {
+        assertEquals(List.of(full(10), changes(10, 15)), THREE.planExpired(Instant.EPOCH, 230));
+        assertEquals(
+                List.of(full(30), changes(30, 35)),
+                THREE.without(THREE.planExpired(Instant.EPOCH, 0)::contains).files());
+    }
+}
