@@ -1,13 +1,5 @@
 package io.trireme.benchmarks.api;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-
 import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.load.Arguments;
 import io.trireme.benchmarks.load.ClosedLoop;
@@ -18,28 +10,77 @@ import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.cluster.TriremeScript;
 import io.trireme.chaos.machines.FileTree;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
 /** The archive's cost in write rate and in space, and the time to read it. */
 public final class ArchiveFigures {
     private static final int CLIENTS = 64;
 
-    private enum Phase { RATE, IDLE, HISTORY, RESTORE }
+    private enum Phase {
+        RATE,
+        IDLE,
+        HISTORY,
+        RESTORE
+    }
 
     private ArchiveFigures() {}
 
     /** Measures and prints rows for docs/benchmarks.md. */
     public static void main(String[] arguments) throws Exception {
-        var given = Arguments.parse(arguments, Map.of("phases", Arguments.all(Phase.class), "rounds", "9", "warmup", "30", "idle", "600", "mib", "1024"));
-        System.out.println("Machine: " + Machine.describe() + "\n\n" + Markdown.header("what", "goal", "result", "met"));
+        var given =
+                Arguments.parse(
+                        arguments,
+                        Map.of(
+                                "phases",
+                                Arguments.all(Phase.class),
+                                "rounds",
+                                "9",
+                                "warmup",
+                                "30",
+                                "idle",
+                                "600",
+                                "mib",
+                                "1024"));
+        System.out.println(
+                "Machine: "
+                        + Machine.describe()
+                        + "\n\n"
+                        + Markdown.header("what", "goal", "result", "met"));
         boolean met = true;
         for (Phase phase : given.some("phases", Phase.class)) {
             Path root = Files.createTempDirectory(given.folder(), "trireme-");
             try {
-                met &= switch (phase) {
-                    case RATE -> report("cost in write rate", 5, "%", costPercent(root, given));
-                    case IDLE -> report("an idle cluster's changes", 10, "MiB a day", idleMibPerDay(root, given.count("idle")));
-                    case HISTORY -> report("one object's history among a million changes", 2, "s", LargeArchives.historySeconds(root));
-                    case RESTORE -> report("restore of " + given.count("mib") + " MiB and 100,000 changes", 120, "s", LargeArchives.restoreSeconds(root, given.count("mib")));
-                };
+                met &=
+                        switch (phase) {
+                            case RATE ->
+                                    report("cost in write rate", 5, "%", costPercent(root, given));
+                            case IDLE ->
+                                    report(
+                                            "an idle cluster's changes",
+                                            10,
+                                            "MiB a day",
+                                            idleMibPerDay(root, given.count("idle")));
+                            case HISTORY ->
+                                    report(
+                                            "one object's history among a million changes",
+                                            2,
+                                            "s",
+                                            LargeArchives.historySeconds(root));
+                            case RESTORE ->
+                                    report(
+                                            "restore of "
+                                                    + given.count("mib")
+                                                    + " MiB and 100,000 changes",
+                                            120,
+                                            "s",
+                                            LargeArchives.restoreSeconds(root, given.count("mib")));
+                        };
             } finally {
                 FileTree.delete(root);
             }
@@ -48,14 +89,28 @@ public final class ArchiveFigures {
     }
 
     private static boolean report(String what, int goal, String unit, double result) {
-        System.out.println(Markdown.row(what, "under " + goal + " " + unit, Markdown.number(result) + " " + unit, result < goal ? "yes" : "**no**"));
+        System.out.println(
+                Markdown.row(
+                        what,
+                        "under " + goal + " " + unit,
+                        Markdown.number(result) + " " + unit,
+                        result < goal ? "yes" : "**no**"));
         return result < goal;
     }
 
     /** Two single servers run at once and get load in turns, so that noise affects both. */
-    private static double costPercent(Path root, Arguments given) throws IOException, InterruptedException {
-        try (var with = RunningCluster.upWithSettings(Files.createDirectory(root.resolve("with")), 1, List.of(offSite(root)));
-                var without = RunningCluster.upWithSettings(Files.createDirectory(root.resolve("without")), 1, List.of("archive-retention=0"));
+    private static double costPercent(Path root, Arguments given)
+            throws IOException, InterruptedException {
+        try (var with =
+                        RunningCluster.upWithSettings(
+                                Files.createDirectory(root.resolve("with")),
+                                1,
+                                List.of(offSite(root)));
+                var without =
+                        RunningCluster.upWithSettings(
+                                Files.createDirectory(root.resolve("without")),
+                                1,
+                                List.of("archive-retention=0"));
                 var toWith = HttpConnections.open(with, "server-1", CLIENTS);
                 var toWithout = HttpConnections.open(without, "server-1", CLIENTS)) {
             ClosedLoop.Call archived = new Calls(toWith).create();
@@ -66,13 +121,15 @@ public final class ArchiveFigures {
             for (int i = 0; i < given.count("rounds"); i++) {
                 ratios.add(perSecond(archived) / perSecond(plain));
             }
-            System.err.println("write rate with the archive, relative to without, by round: " + ratios);
+            System.err.println(
+                    "write rate with the archive, relative to without, by round: " + ratios);
             return 100 * (1 - Medians.of(ratios, ratio -> ratio));
         }
     }
 
     private static double perSecond(ClosedLoop.Call call) throws InterruptedException {
-        PhaseResult result = ClosedLoop.run(CLIENTS, Duration.ofMillis(200), Duration.ofSeconds(2), call);
+        PhaseResult result =
+                ClosedLoop.run(CLIENTS, Duration.ofMillis(200), Duration.ofSeconds(2), call);
         if (result.errors() > 0) {
             throw new IllegalStateException(result.errors() + " requests failed");
         }
@@ -80,12 +137,23 @@ public final class ArchiveFigures {
     }
 
     /** Off site, where the files are smaller and so cost more than on a server. */
-    private static double idleMibPerDay(Path root, int seconds) throws IOException, InterruptedException {
-        try (var _ = RunningCluster.up(TriremeScript.require(), Files.createDirectory(root.resolve("idle")), 1, 3, "hollow", "--set=" + offSite(root))) {
+    private static double idleMibPerDay(Path root, int seconds)
+            throws IOException, InterruptedException {
+        try (var _ =
+                RunningCluster.up(
+                        TriremeScript.require(),
+                        Files.createDirectory(root.resolve("idle")),
+                        1,
+                        3,
+                        "hollow",
+                        "--set=" + offSite(root))) {
             Thread.sleep(Duration.ofSeconds(30));
             long before = sizeBytes(root.resolve("off-site"));
             Thread.sleep(Duration.ofSeconds(seconds));
-            return (double) (sizeBytes(root.resolve("off-site")) - before) / seconds * 86_400 / (1 << 20);
+            return (double) (sizeBytes(root.resolve("off-site")) - before)
+                    / seconds
+                    * 86_400
+                    / (1 << 20);
         }
     }
 
@@ -95,7 +163,9 @@ public final class ArchiveFigures {
 
     private static long sizeBytes(Path directory) throws IOException {
         try (var files = Files.walk(directory)) {
-            return files.filter(Files::isRegularFile).mapToLong(file -> file.toFile().length()).sum();
+            return files.filter(Files::isRegularFile)
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
         }
     }
 }

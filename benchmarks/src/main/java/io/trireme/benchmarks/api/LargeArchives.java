@@ -1,39 +1,40 @@
 package io.trireme.benchmarks.api;
 
-import io.trireme.deploy.archive.Archive;
-import io.trireme.deploy.archive.ArchiveSource;
-import io.trireme.deploy.config.ArchiveUrl;
-import java.util.ArrayList;
-import io.trireme.store.Bytes;
-import io.trireme.deploy.archive.ChangeHistory;
-import io.trireme.store.ClusterVersion;
-import io.trireme.deploy.encryption.Encryption;
-import java.nio.file.Files;
-import java.util.HexFormat;
-import java.io.IOException;
-import io.trireme.store.memory.InMemoryStore;
-import java.time.Instant;
-import java.time.InstantSource;
-import io.trireme.store.KeyRange;
-import java.util.List;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.store.Operation;
-import java.nio.file.Path;
-import java.util.Random;
-import io.trireme.deploy.pki.RecoveryKey;
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.store.Store;
-import io.trireme.store.Transaction;
-
 import io.trireme.apiserver.metrics.SummingRegistry;
 import io.trireme.chaos.cluster.TriremeScript;
+import io.trireme.deploy.archive.Archive;
+import io.trireme.deploy.archive.ArchiveSource;
+import io.trireme.deploy.archive.ChangeHistory;
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.encryption.Encryption;
+import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.store.StoreSettings;
+import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
+import io.trireme.store.KeyRange;
+import io.trireme.store.Operation;
+import io.trireme.store.Store;
+import io.trireme.store.Transaction;
+import io.trireme.store.memory.InMemoryStore;
 import io.trireme.store.ratis.RatisStore;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
 
 /** Large archives, filled through a store in this process, and the time to read them. */
 final class LargeArchives {
     private static final int BATCH = 100;
-    private static final String FIELDS = "\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"managedFields\":[{\"manager\":\"kubectl\",\"op\":\"Apply\"}],";
+    private static final String FIELDS =
+            "\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"managedFields\":[{\"manager\":\"kubectl\",\"op\":\"Apply\"}],";
 
     private LargeArchives() {}
 
@@ -61,7 +62,12 @@ final class LargeArchives {
     /** {@code store restore} of one server from a sealed directory, on the command's own heap. */
     static double restoreSeconds(Path root, int mib) throws IOException, InterruptedException {
         Path offSite = Files.createDirectory(root.resolve("off-site")).toAbsolutePath();
-        ServerConfig config = LocalCluster.forThisProcess(root.resolve("old"), 1).configuration("server-1", "--archive-url=" + offSite, "--quota-backend-bytes=8GiB");
+        ServerConfig config =
+                LocalCluster.forThisProcess(root.resolve("old"), 1)
+                        .configuration(
+                                "server-1",
+                                "--archive-url=" + offSite,
+                                "--quota-backend-bytes=8GiB");
         try (var store = RatisStore.open(StoreSettings.of(config), new SummingRegistry());
                 var encryption = new Encryption(config, store)) {
             while (!store.clusterVersion().isAtLeast(ClusterVersion.ARCHIVE)) {
@@ -74,14 +80,27 @@ final class LargeArchives {
                 write(store, 100_000, 1 << 10, mib * 128);
                 var _ = archive.history().spans();
                 long last = store.currentRevision().value();
-                while (ArchiveSource.stretches(new ArchiveUrl.Directory(offSite)).getLast().lastRevision() < last) {
+                while (ArchiveSource.stretches(new ArchiveUrl.Directory(offSite))
+                                .getLast()
+                                .lastRevision()
+                        < last) {
                     Thread.sleep(500);
                 }
             }
         }
         long start = System.nanoTime();
-        var result = TriremeScript.require().run("store", "restore", offSite.toString(), "--recovery-key=" + RecoveryKey.file(config.pkiDir()),
-                "--work=" + root, "--dir=" + root.resolve("new"), "--kubeconfig=" + root.resolve("kubeconfig"), "--servers=1", "--port=0");
+        var result =
+                TriremeScript.require()
+                        .run(
+                                "store",
+                                "restore",
+                                offSite.toString(),
+                                "--recovery-key=" + RecoveryKey.file(config.pkiDir()),
+                                "--work=" + root,
+                                "--dir=" + root.resolve("new"),
+                                "--kubeconfig=" + root.resolve("kubeconfig"),
+                                "--servers=1",
+                                "--port=0");
         System.err.println(result.requireSuccess().out());
         return (double) (System.nanoTime() - start) / 1e9;
     }
@@ -111,7 +130,9 @@ final class LargeArchives {
                     random.nextBytes(noise);
                     value.append(FIELDS).append(HexFormat.of().formatHex(noise));
                 }
-                puts.add(new Operation.Put(key(first + i), Bytes.utf8(value.substring(0, valueBytes))));
+                puts.add(
+                        new Operation.Put(
+                                key(first + i), Bytes.utf8(value.substring(0, valueBytes))));
             }
             store.commit(new Transaction(List.of(), puts, List.of()));
         }

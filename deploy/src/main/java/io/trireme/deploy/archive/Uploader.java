@@ -1,6 +1,5 @@
 package io.trireme.deploy.archive;
 
-import java.io.FileNotFoundException;
 import io.trireme.deploy.config.ArchiveSettings;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.RecoveryKey;
@@ -14,6 +13,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -227,7 +227,8 @@ final class Uploader implements AutoCloseable {
     }
 
     /** Uploads the blocks after a revision as one segment; returns whether that was all. */
-    private boolean uploadChanges(OffSite remote, List<ArchiveFile> segments, long position) throws IOException, InterruptedException {
+    private boolean uploadChanges(OffSite remote, List<ArchiveFile> segments, long position)
+            throws IOException, InterruptedException {
         var out = new ByteArrayOutputStream();
         out.write(SegmentReader.HEADER.array());
         var blocks = new ArrayList<Block>();
@@ -239,9 +240,14 @@ final class Uploader implements AutoCloseable {
                             ? block.last() > position
                             : block.after() == blocks.getLast().last()) {
                         out.write(reader.stored());
-                        blocks.add(block); } } } catch (DamagedFileException | FileNotFoundException e) {
-replace(segment);
-throw e; } if (out.size() >= SEGMENT_BYTES) {
+                        blocks.add(block);
+                    }
+                }
+            } catch (DamagedFileException | FileNotFoundException e) {
+                replace(segment);
+                throw e;
+            }
+            if (out.size() >= SEGMENT_BYTES) {
                 break;
             }
         }
@@ -260,11 +266,14 @@ throw e; } if (out.size() >= SEGMENT_BYTES) {
     }
 
     /** A segment that cannot be read would hold up all later ones; a new chain goes around it. */
-private void replace(ArchiveFile segment) throws IOException, InterruptedException {
-if (segment.kind() == ArchiveFile.Kind.CHANGES) { parts.follower.takeFull(); parts.files.delete(List.of(segment)); }
-}
+    private void replace(ArchiveFile segment) throws IOException, InterruptedException {
+        if (segment.kind() == ArchiveFile.Kind.CHANGES) {
+            parts.follower.takeFull();
+            parts.files.delete(List.of(segment));
+        }
+    }
 
-private void copy(ArchiveFile file, OffSite remote) throws IOException {
+    private void copy(ArchiveFile file, OffSite remote) throws IOException {
         remote.upload(file, () -> Files.newInputStream(parts.files.path(file)));
     }
 

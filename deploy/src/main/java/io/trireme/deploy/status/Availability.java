@@ -39,7 +39,8 @@ public record Availability(
                         .filter(JsonNode::isString)
                         .map(JsonNode::asString),
                 cluster.path("warnings").valueStream().map(JsonNode::asString).toList(),
-                Optional.of(cluster.at("/backup/offSite")).filter(JsonNode::isObject));
+                Optional.of(cluster.at("/backup/offSite"))
+                        .filter(copy -> copy.path("enabled").asBoolean(false)));
     }
 
     /** The lines below the tables. */

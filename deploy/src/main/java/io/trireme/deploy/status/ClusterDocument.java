@@ -155,23 +155,21 @@ record ClusterDocument(
                                                 .flatMap(ArchiveStatus::offSite)
                                                 .stream())
                         .toList();
-        if (!offSite.isEmpty()) {
-            Optional<Instant> time =
-                    offSite.stream()
-                            .flatMap(one -> one.newest().stream())
-                            .max(Comparator.naturalOrder());
-            into.putObject("offSite")
-                    .put("last", text(time))
-                    .put(
-                            "ageSeconds",
-                            Times.seconds(
-                                    time.map(
-                                            last ->
-                                                    last.isAfter(view.time())
-                                                            ? Duration.ZERO
-                                                            : Duration.between(
-                                                                    last, view.time()))));
-        }
+        Optional<Instant> time =
+                offSite.stream()
+                        .flatMap(one -> one.newest().stream())
+                        .max(Comparator.naturalOrder());
+        into.putObject("offSite")
+                .put("enabled", !offSite.isEmpty())
+                .put("last", text(time))
+                .put(
+                        "ageSeconds",
+                        Times.seconds(
+                                time.map(
+                                        last ->
+                                                last.isAfter(view.time())
+                                                        ? Duration.ZERO
+                                                        : Duration.between(last, view.time()))));
     }
 
     private void writes(ObjectNode into) {

@@ -29,7 +29,7 @@ export function facts(snapshot) {
                     : "scheduled"
                 : "not scheduled",
         ],
-        ...(backup.offSite
+        ...(backup.offSite?.enabled
             ? [
                   [
                       "Off site",

@@ -45,7 +45,7 @@
  * @property {string[]} warnings
  * @property {{usedBytes: number | null, quotaBytes: number | null, full: boolean}} store
  * @property {{scheduled: boolean, last: string | null, server: string | null,
- *     offSite?: {last: string | null}}} backup
+ *     offSite?: {enabled: boolean, last: string | null}}} backup
  * @property {{total: number | null, ready: number | null} | null} nodes
  * @property {Writes | null} writes
  * @property {{reached: number, next: string | null,

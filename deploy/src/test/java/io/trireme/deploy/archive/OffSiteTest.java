@@ -185,25 +185,33 @@ final class OffSiteTest {
     }
 
     @Test
-void lostSegmentOfTheUploaderStartsANewChainAndTheGapIsReported() throws IOException, InterruptedException {
-try (var server = server()) {
-upload(server, "/k", "before");
-Path away = Files.move(offSite, root.resolve("away"));
-server.put("/k", "lost");
-server.values("/k");
-server.stop();
-server.start();
-Files.write(TestArchive.files(server.directory(), "changes-").getLast(), new byte[9]);
-Files.move(away, offSite);
+    void lostSegmentOfTheUploaderStartsANewChainAndTheGapIsReported()
+            throws IOException, InterruptedException {
+        try (var server = server()) {
+            upload(server, "/k", "before");
+            Path away = Files.move(offSite, root.resolve("away"));
+            server.put("/k", "lost");
+            server.values("/k");
+            server.stop();
+            server.start();
+            Files.write(TestArchive.files(server.directory(), "changes-").getLast(), new byte[9]);
+            Files.move(away, offSite);
 
-upload(server, "/k", "after");
+            upload(server, "/k", "after");
 
-assertEquals("after", restoredValue(server, LATEST));
-TestArchive.await(() -> server.archive.status().warnings("a", server.clock.instant()).toString().contains("has a gap"));
-}
-}
+            assertEquals("after", restoredValue(server, LATEST));
+            TestArchive.await(
+                    () ->
+                            server.archive
+                                    .status()
+                                    .warnings("a", server.clock.instant())
+                                    .toString()
+                                    .contains("has a gap"));
+        }
+    }
 
-@Test void purgeLeavesNothingOlderHereOrOffSite() throws IOException, InterruptedException {
+    @Test
+    void purgeLeavesNothingOlderHereOrOffSite() throws IOException, InterruptedException {
         try (var server = server()) {
             Revision old = upload(server, "/k", "old");
             server.put("/k", "new");

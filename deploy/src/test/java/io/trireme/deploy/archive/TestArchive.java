@@ -52,11 +52,11 @@ final class TestArchive implements AutoCloseable {
                 Files.writeString(
                         Files.createDirectories(directory).resolve("server.yaml"),
                         """
-                name: a
+                name: memory
                 cluster-id: test
                 data-dir: %1$s/data
                 pki-dir: %1$s/pki
-                members: {a: "127.0.0.1:2380"}
+                members: {memory: "127.0.0.1:2380"}
                 api-bind: 127.0.0.1:6443
                 """
                                 .formatted(directory));

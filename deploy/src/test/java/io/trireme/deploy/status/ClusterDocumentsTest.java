@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
+import io.trireme.deploy.archive.ArchiveStatus;
 import io.trireme.deploy.status.ElectedLeases.Elected;
 import io.trireme.deploy.status.ServerReport.Backups;
 import io.trireme.deploy.status.ServerReport.Certificates;
@@ -425,6 +426,39 @@ final class ClusterDocumentsTest {
     }
 
     /** What a reader of the OpenAPI document expects is there, and nothing else. */
+    @Test
+    void offSiteAgeIsTheUploadersAndItsProblemIsAWarning() {
+        var offSite =
+                new ArchiveStatus.OffSite(
+                        true,
+                        Optional.of(cluster.view().time().minusSeconds(90)),
+                        "AccessDenied",
+                        Optional.empty(),
+                        Optional.empty(),
+                        "",
+                        0);
+        var archive =
+                new ArchiveStatus(
+                        "",
+                        "",
+                        Optional.empty(),
+                        0,
+                        Optional.empty(),
+                        Optional.empty(),
+                        "",
+                        0,
+                        Optional.of(offSite));
+        cluster.server("s1").backups =
+                new Backups(true, false, Optional.empty(), Optional.of(archive));
+
+        List<String> notes = Availability.of(document()).notes();
+
+        assertTrue(notes.contains("newest off-site change: 90 s ago"), notes::toString);
+        assertTrue(
+                notes.contains("warning: the off-site upload of s1 is failing: AccessDenied"),
+                notes::toString);
+    }
+
     @Test
     void documentsAreAsDescribed() throws IOException {
         cluster.lease("s2", -30);
