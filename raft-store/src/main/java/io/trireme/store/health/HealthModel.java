@@ -190,18 +190,28 @@ public final class HealthModel {
         }
         if (now >= WARM_UP_MILLIS) {
             delays.put(Signal.ROUND_TRIP, toQuorum(seen, links, Link::roundTripMillis));
+            // Only its own probes count: the peers' are also late after each of its GC pauses.
+            delays.put(
+                    Signal.LATE_PROBES,
+                    inBestQuorum(seen, id -> findPeer(id).map(PeerState::latePercent).orElse(0L)));
         }
         return delays;
     }
 
     /** The worst link in the best quorum, where a link counts by its worse direction. */
     private long toQuorum(Observation seen, Map<String, Link> links, ToLongFunction<Link> delay) {
+        return inBestQuorum(
+                seen,
+                voter ->
+                        Math.max(
+                                delay.applyAsLong(links.getOrDefault(voter, Link.UNKNOWN)),
+                                delay.applyAsLong(linkFrom(voter))));
+    }
+
+    /** The highest value in the quorum of voters with the lowest ones. */
+    private static long inBestQuorum(Observation seen, ToLongFunction<String> value) {
         return seen.voters().stream()
-                .mapToLong(
-                        voter ->
-                                Math.max(
-                                        delay.applyAsLong(links.getOrDefault(voter, Link.UNKNOWN)),
-                                        delay.applyAsLong(linkFrom(voter))))
+                .mapToLong(value)
                 .sorted()
                 .skip(seen.quorum() - 1L)
                 .findFirst()

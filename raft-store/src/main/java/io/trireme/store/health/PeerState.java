@@ -12,9 +12,16 @@ final class PeerState {
 
     private static final int ROUND_TRIPS = 24;
 
+    /** With fewer probes, chance makes an outlier of one of several equally lossy links. */
+    private static final int LOSS_SAMPLES = 96;
+
+    /** A lost segment costs at least 200 ms on Linux; the difference allows for jitter. */
+    private static final long LATE_MILLIS = 170;
+
     private record Received(HealthReport report, long createdMillis) {}
 
     private final RecentSamples roundTrips = new RecentSamples(ROUND_TRIPS);
+    private final RecentSamples lossSamples = new RecentSamples(LOSS_SAMPLES);
     private OptionalLong waitingSince = OptionalLong.empty();
     private boolean rejected;
     private Optional<Received> direct = Optional.empty();
@@ -27,6 +34,7 @@ final class PeerState {
     /** A failed probe adds no sample, so that one long outage does not pass for a lossy link. */
     void probeSucceeded(long roundTripMillis) {
         roundTrips.add(roundTripMillis);
+        lossSamples.add(roundTripMillis);
         waitingSince = OptionalLong.empty();
         rejected = false;
     }
@@ -48,6 +56,10 @@ final class PeerState {
 
     Link link(long now) {
         return new Link(now - waitingSince.orElse(now), roundTrips.reachedBy(ROUND_TRIPS / 4));
+    }
+
+    long latePercent() {
+        return lossSamples.percentAboveMedian(LATE_MILLIS);
     }
 
     Optional<HealthReport> findReport(long now) {

@@ -16,6 +16,12 @@ public final class RecentSamples {
         next = (next + 1) % values.length;
     }
 
+    /** The percentage of the samples that exceed the median by at least this much. */
+    long percentAboveMedian(long margin) {
+        long limit = reachedBy(values.length / 2) + margin;
+        return 100 * Arrays.stream(values).filter(value -> value >= limit).count() / values.length;
+    }
+
     /** The highest value that this many samples reach. */
     public long reachedBy(int count) {
         long[] sorted = values.clone();

@@ -21,6 +21,13 @@ public enum Signal {
     /** The upper quartile of recent round trips to a quorum. */
     ROUND_TRIP(
             Kind.NETWORK, Type.LATENCY, 200, "peer calls take %s; it loses packets or lacks CPU"),
+    /**
+     * The percentage of its own recent probes of a quorum that waited for a retransmission. A loss
+     * of 30 % delays only about a fifth of them, which {@link #ROUND_TRIP} misses.
+     */
+    LATE_PROBES(
+            Kind.NETWORK, Type.PERCENTAGE, 14, "%s of its peer calls are late; it loses packets"),
+
     /** The age of the oldest entry that is committed in the member's log and not applied. */
     APPLY_LAG(Kind.APPLY, Type.STALL, 3_000, "committed entries have not been applied for %s"),
     /** The age of the oldest entry that only other members know to be committed. */
@@ -35,7 +42,10 @@ public enum Signal {
         /** Grows with time while the fault lasts. */
         STALL(4, 1_000),
         /** A statistic of samples, which follows a change later on some members than on others. */
-        LATENCY(10, 2_000);
+        LATENCY(10, 2_000),
+
+        /** Such a statistic, in percent instead of milliseconds. */
+        PERCENTAGE(4, 2_000);
 
         /** An outlier exceeds the others' value by this factor. */
         final int factor;
@@ -69,7 +79,8 @@ public enum Signal {
     }
 
     Symptom symptom(long millis) {
-        return new Symptom(kind, cause.formatted(text(millis)));
+        return new Symptom(
+                kind, cause.formatted(type == Type.PERCENTAGE ? millis + " %" : text(millis)));
     }
 
     static String text(long millis) {

@@ -66,6 +66,34 @@ final class HealthSimulationTest {
                 });
     }
 
+    /** A real kernel delays a fifth of the round trips when it drops 30 % of incoming packets. */
+    @Test
+    void leaderThatLosesPacketsIsReplacedOnBusyMachines() {
+        forSeeds(
+                group -> {
+                    Member sick = group.leader;
+                    group.latencyMillis = 25;
+                    sick.loss = 0.12;
+                    assertTrue(group.within(60_000, () -> !group.leader.equals(sick)));
+                    String cause = sick.health().findOwn().orElseThrow().cause();
+                    assertTrue(cause.contains("loses packets"), cause);
+                    assertNoneYielded(group.others(sick));
+                });
+    }
+
+    @Test
+    void rareOrEqualPacketLossMovesNothing() {
+        forSeeds(
+                group -> {
+                    group.latencyMillis = 25;
+                    group.leader.loss = 0.01;
+                    group.run(120_000);
+                    group.members.forEach(member -> member.loss = 0.06);
+                    group.run(120_000);
+                    assertNoneYielded(group.members);
+                });
+    }
+
     @Test
     void followerWithoutALinkToTheLeaderYieldsAndTheLeaderStays() {
         forSeeds(
