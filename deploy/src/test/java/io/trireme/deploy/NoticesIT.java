@@ -21,7 +21,7 @@ final class NoticesIT {
     @Test
     void everyBundledLibraryIsListed() throws IOException {
         String listed =
-                Pattern.compile("`([\\w*-]+)`")
+                Pattern.compile("`([\\w.*-]+)`")
                         .matcher(Files.readString(Path.of("../NOTICE.md")))
                         .results()
                         .map(name -> name.group(1).replace("*", ".*"))
