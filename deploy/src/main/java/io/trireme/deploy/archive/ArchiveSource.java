@@ -181,6 +181,14 @@ public final class ArchiveSource implements AutoCloseable {
                             key.orElseThrow())
                     : storage.read(file.name());
         } catch (NoSuchFileException _) {
+            if (file.kind() == ArchiveFile.Kind.OPEN) {
+                // A running server has closed the segment, and so renamed it.
+                for (ArchiveFile closed : catalog(file.last()).all(ArchiveFile.Kind.CHANGES)) {
+                    if (closed.after() == file.after()) {
+                        return read(closed, key);
+                    }
+                }
+            }
             throw new DamagedFileException(file.name(), "is missing");
         }
     }

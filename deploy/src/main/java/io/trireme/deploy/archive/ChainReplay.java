@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 /** Writes the backup of a revision from the files of one chain, in bounded memory. */
 final class ChainReplay {
     /** More changed keys than this are merged in several passes. */
-    private static final int KEYS_MAX = 200_000;
+    static final int KEYS_MAX = 200_000;
 
     /** Segments are many and small, so a download's latency counts more than its size. */
     private static final int DOWNLOADS = 16;
@@ -46,6 +46,7 @@ final class ChainReplay {
     private final Optional<RecoveryKey> key;
     private final Path work;
     private final Consumer<String> progress;
+    private final int keysMax;
     private long reportedNanos = System.nanoTime();
 
     // The state so far: the overlay on the last pass's result, or on the full backup.
@@ -55,7 +56,12 @@ final class ChainReplay {
     private Instant time = Instant.EPOCH;
 
     ChainReplay(
-            ArchiveSource source, Optional<RecoveryKey> key, Path work, Consumer<String> progress) {
+            ArchiveSource source,
+            Optional<RecoveryKey> key,
+            Path work,
+            Consumer<String> progress,
+            int keysMax) {
+        this.keysMax = keysMax;
         this.source = source;
         this.key = key;
         this.work = work;
@@ -93,7 +99,7 @@ final class ChainReplay {
                 }
                 apply(segments.get(done), await(downloads.remove()), revision);
                 report("read %d of %d files of changes".formatted(done + 1, segments.size()));
-                if (overlay.size() > KEYS_MAX) {
+                if (overlay.size() > keysMax) {
                     merge(chain.full());
                 }
             }

@@ -167,7 +167,8 @@ final class FullBackups {
         return files.catalog().sizeBytes() > settings.sizeBytesMax();
     }
 
-    private void requireFree(Path directory, long neededBytes) throws IOException {
+    /** Requires room for more bytes on a disk. */
+    void requireFree(Path directory, long neededBytes) throws IOException {
         if (free.bytes(directory) - neededBytes < reserveBytes()) {
             throw new IOException(
                     "the disk of %s is short: the archive must leave %d MiB free"

@@ -94,7 +94,7 @@ final class Rehearsal {
         }
         Path work = Files.createTempDirectory(mark.getParent(), "rehearsal.part");
         try {
-            fulls.requireRoom(2 * store.space().inUseBytes());
+            fulls.requireFree(work, 2 * store.space().inUseBytes());
             var replay = new Replay(source, key, work, _ -> {});
             Path backup = replay.to(new RestorePoint.AtRevision(revision));
             MessageDigest restored = digest();

@@ -57,8 +57,7 @@ public final class Replay {
                 long revision = resolve(wanted);
                 wanted = new RestorePoint.AtRevision(revision);
                 Catalog.Chain chain = findChain(revision).orElseThrow();
-                new ChainReplay(source, key, work, progress)
-                        .write(chain.until(file -> file.last() >= revision), revision, backup);
+                newReplay().write(chain.until(file -> file.last() >= revision), revision, backup);
                 return backup;
             } catch (DamagedFileException e) {
                 // An older full backup, or a segment of another uploader, may take the file's
@@ -72,6 +71,10 @@ public final class Replay {
                         String.join("; ", damage) + ";", "so " + e.getMessage());
             }
         }
+    }
+
+    private ChainReplay newReplay() {
+        return new ChainReplay(source, key, work, progress, ChainReplay.KEYS_MAX);
     }
 
     /** The files that were skipped because they are damaged. */
@@ -163,9 +166,7 @@ public final class Replay {
         if (chain.segments().isEmpty()) {
             return chain.full().last();
         }
-        return Math.max(
-                chain.full().last(),
-                new ChainReplay(source, key, work, progress).lastRevisionAt(chain.end(), time));
+        return Math.max(chain.full().last(), newReplay().lastRevisionAt(chain.end(), time));
     }
 
     /** Names the nearest point before the one asked for, or else the first after it. */

@@ -9,10 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.store.Bytes;
+import io.trireme.store.LeaseId;
+import io.trireme.store.Operation;
+import io.trireme.store.PutOptions;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
+import io.trireme.store.Transaction;
 import io.trireme.store.backup.BackupReader;
+import io.trireme.store.backup.BackupSummary;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -27,6 +33,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -308,6 +315,61 @@ final class OffSiteTest {
             assertThrows(
                     DamagedFileException.class,
                     () -> SealedFile.unseal(cut, "name", key).readAllBytes());
+        }
+    }
+
+    @Test
+    void restoreHasNewLeasesAndIsTheSameFileEachTimeAlsoInSeveralPasses() throws IOException {
+        try (var server = new TestArchive(root.resolve("a")).start()) {
+            var lease = new LeaseId(-7);
+            server.store.leases().grant(lease, 90);
+            server.store.commit(
+                    new Transaction(
+                            List.of(),
+                            List.of(
+                                    new Operation.Put(
+                                            Bytes.utf8("/leased"),
+                                            Bytes.EMPTY,
+                                            PutOptions.leased(lease))),
+                            List.of()));
+            server.values("/k");
+            // Each restart ends a segment.
+            server.stop();
+            server.start().delete("/leased");
+            Revision leased =
+                    server.store
+                            .commit(
+                                    new Transaction(
+                                            List.of(),
+                                            List.of(
+                                                    new Operation.Put(
+                                                            Bytes.utf8("/k"),
+                                                            Bytes.EMPTY,
+                                                            PutOptions.leased(lease))),
+                                            List.of()))
+                            .revision();
+            server.put("/later", "");
+            server.values("/k");
+
+            var backups = new ArrayList<BackupSummary>();
+            try (var source = ArchiveSource.open(new ArchiveUrl.Directory(server.directory()))) {
+                Catalog.Chain chain = source.catalog(0).chains().getFirst();
+                server.stop();
+                server.start();
+                for (int keysMax : new int[] {0, ChainReplay.KEYS_MAX}) {
+                    Path work = Files.createTempDirectory(root, "work");
+                    new ChainReplay(source, Optional.empty(), work, _ -> {}, keysMax)
+                            .write(chain, leased.value(), work.resolve("backup"));
+                    backups.add(BackupReader.verify(work.resolve("backup")));
+                }
+            }
+            assertEquals(backups.getFirst(), backups.getLast());
+            assertEquals(
+                    List.of(1L, 1L, leased.value()),
+                    List.of(
+                            backups.getFirst().keys(),
+                            backups.getFirst().leases(),
+                            backups.getFirst().revision().value()));
         }
     }
 

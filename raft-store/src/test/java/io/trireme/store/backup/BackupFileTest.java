@@ -253,7 +253,7 @@ class BackupFileTest {
         int header = 1 + Integer.BYTES;
         buffer.putInt(FIRST_RECORD_AT + header + buffer.getInt(FIRST_RECORD_AT + 1) + header, 99);
         assertRefused(
-                "is a backup of cluster version 99, but this build supports 1 to 2",
+                "is a backup of cluster version 99, but this build supports 1 to 3",
                 resealed(content),
                 "cluster version 99");
     }
