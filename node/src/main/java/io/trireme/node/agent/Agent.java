@@ -17,6 +17,7 @@ import io.trireme.node.dns.ClusterDns;
 import io.trireme.node.dns.ClusterDnsConfig;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
+import io.trireme.node.kubelet.image.ImageFetcher;
 import io.trireme.node.kubelet.logs.LogRotator;
 import io.trireme.node.kubelet.server.KubeletReports;
 import io.trireme.node.kubelet.server.KubeletServer;
@@ -228,8 +229,18 @@ public final class Agent implements AutoCloseable {
                         () ->
                                 config.runs(AgentConfig.Part.NETWORK)
                                         && CniConfig.isOnlyNetwork(config.cniConfigDirectory()));
+        var peerTls = new PeerTls(directory, config.nodeName(), cluster.caPem());
+        var peerImages = new ImageFetcher(node.client(), runtime, peerTls);
         var kubelet =
-                add(Kubelet.open(kubeletConfig, settings.policy(), node, runtime, gate, network));
+                add(
+                        Kubelet.open(
+                                kubeletConfig,
+                                settings.policy(),
+                                node,
+                                runtime,
+                                gate,
+                                network,
+                                peerImages));
         add(LogRotator.open(runtime));
         add(
                 LocalVolumeDirectories.open(

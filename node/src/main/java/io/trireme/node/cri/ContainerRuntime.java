@@ -91,6 +91,9 @@ public interface ContainerRuntime {
     /** The image of sandboxes, if the runtime reports it as containerd 1.x does. */
     Optional<String> findSandboxImage() throws InterruptedException;
 
+    /** The directory in which containerd looks for {@code hosts.toml} files, if it does. */
+    Optional<Path> findRegistryDirectory() throws InterruptedException;
+
     void removeImage(String id) throws InterruptedException;
 
     /** Pulls an image, and returns its id or digest. */

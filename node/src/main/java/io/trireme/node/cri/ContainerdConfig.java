@@ -24,6 +24,17 @@ public record ContainerdConfig(JsonNode json) {
         return json.path("sandboxImage").stringValueOpt();
     }
 
+    /** Version 2 does not report the directory, so the usual one is assumed. */
+    Optional<Path> findRegistryDirectory() {
+        return json.path("registry")
+                .path("configPath")
+                .stringValueOpt()
+                .or(() -> Optional.of("/etc/containerd/certs.d"))
+                .map(paths -> paths.split(":", 2)[0])
+                .filter(first -> !first.isEmpty())
+                .map(Path::of);
+    }
+
     /** The driver of the default runtime. */
     Optional<Cri.CgroupDriver> findCgroupDriver() {
         JsonNode containerd = json.path("containerd");

@@ -281,6 +281,11 @@ public final class GrpcContainerRuntime implements ContainerRuntime, AutoCloseab
         return configuration().findSandboxImage();
     }
 
+    @Override
+    public Optional<Path> findRegistryDirectory() throws InterruptedException {
+        return configuration().findRegistryDirectory();
+    }
+
     public ContainerdConfig configuration() throws InterruptedException {
         var request = Cri.StatusRequest.newBuilder().setVerbose(true).build();
         String config = call(() -> reading().status(request)).getInfoOrDefault("config", "{}");

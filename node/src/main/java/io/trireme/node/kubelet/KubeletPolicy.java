@@ -3,6 +3,7 @@ package io.trireme.node.kubelet;
 import io.trireme.api.pod.Amounts;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
 import io.trireme.node.kubelet.eviction.Signal;
+import io.trireme.node.kubelet.image.ImageFiles;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.Sysctls;
@@ -24,7 +25,18 @@ public record KubeletPolicy(
         Amounts reserved,
         ImageGcConfig imageGc,
         ShutdownConfig shutdown,
-        Sysctls sysctls) {
+        Sysctls sysctls,
+        ImageFiles imageFiles) {
+
+    public KubeletPolicy(
+            Optional<Path> manifestDirectory,
+            EvictionConfig eviction,
+            Amounts reserved,
+            ImageGcConfig imageGc,
+            ShutdownConfig shutdown,
+            Sysctls sysctls) {
+        this(manifestDirectory, eviction, reserved, imageGc, shutdown, sysctls, ImageFiles.NONE);
+    }
 
     /** The amounts by which the node's allocatable resources are less than its capacity. */
     public Amounts unallocatable(Amounts capacity) {

@@ -5,7 +5,6 @@ import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
-import io.trireme.node.task.Deadline;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -25,14 +23,15 @@ public final class BuiltInImages {
 
     private static final Logger log = LoggerFactory.getLogger(BuiltInImages.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration POLL_PERIOD = Duration.ofMillis(50);
 
     private final ContainerRuntime runtime;
+    private final Ctr ctr;
     private final Commands commands = new Commands();
     private final ReentrantLock lock = new ReentrantLock();
 
     public BuiltInImages(ContainerRuntime runtime) {
         this.runtime = runtime;
+        this.ctr = new Ctr(runtime);
     }
 
     /**
@@ -63,7 +62,7 @@ public final class BuiltInImages {
             if (runtime.findImage(name).isEmpty()) {
                 importAll();
             }
-            return awaitListed(name);
+            return ctr.awaitListed(name);
         } catch (IOException | CommandException | IllegalArgumentException e) {
             throw new CriException(
                     CriException.Kind.OTHER,
@@ -85,27 +84,10 @@ public final class BuiltInImages {
         Path archive = Files.createTempFile("trireme-images-", ".tar");
         try {
             BusyboxImages.build(Path.of(busybox), archive);
-            commands.run(
-                    "ctr",
-                    "--address=" + runtime.socket(),
-                    "--namespace=k8s.io",
-                    "images",
-                    "import",
-                    archive.toString());
+            ctr.importArchive(out -> Files.copy(archive, out));
         } finally {
             Files.deleteIfExists(archive);
         }
         log.atInfo().addKeyValue("busybox", busybox).log("imported the built-in images");
-    }
-
-    /** containerd's CRI plugin learns of an import through an event, after ctr has exited. */
-    private Cri.Image awaitListed(String name) throws IOException, InterruptedException {
-        for (var deadline = Deadline.in(TIMEOUT); !deadline.passed(); deadline.sleep(POLL_PERIOD)) {
-            Optional<Cri.Image> image = runtime.findImage(name);
-            if (image.isPresent()) {
-                return image.get();
-            }
-        }
-        throw new IOException("containerd does not list it after the import");
     }
 }

@@ -107,9 +107,10 @@ public final class BusyboxImages {
             throws IOException {
         process.putArray("Env")
                 .add("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
-        String architecture = System.getProperty("os.arch").replace("aarch64", "arm64");
         ObjectNode configuration =
-                JSON.createObjectNode().put("architecture", architecture).put("os", "linux");
+                JSON.createObjectNode()
+                        .put("architecture", Manifests.ARCHITECTURE)
+                        .put("os", "linux");
         configuration.set("config", process);
         configuration
                 .putObject("rootfs")

@@ -30,6 +30,7 @@ public final class ImageCollector {
     private final ImageGcConfig config;
     private final ContainerRuntime runtime;
     private final Supplier<List<Pod>> pods;
+    private final Supplier<Set<String>> archived;
     private final MetricRegistry metrics;
     private final ImageHistory history;
     private final ReentrantLock lock = new ReentrantLock();
@@ -37,16 +38,19 @@ public final class ImageCollector {
 
     /**
      * @param pods the node's pods; the images of those that have not finished are kept
+     * @param archived the names of further images to keep
      */
     public ImageCollector(
             ImageGcConfig config,
             ContainerRuntime runtime,
             Supplier<List<Pod>> pods,
+            Supplier<Set<String>> archived,
             MetricRegistry metrics,
             Supplier<Duration> monotonicClock) {
         this.config = config;
         this.runtime = runtime;
         this.pods = pods;
+        this.archived = archived;
         this.metrics = metrics;
         this.history = new ImageHistory(config);
         this.monotonicClock = monotonicClock;
@@ -99,7 +103,7 @@ public final class ImageCollector {
      * Pods count besides containers: an image may be pulled for a container that is not created.
      */
     private Set<String> idsInUse() throws InterruptedException {
-        var references = new HashSet<String>();
+        var references = new HashSet<>(archived.get());
         runtime.containers(Map.of()).forEach(container -> references.add(container.getImageRef()));
         // containerd 1.6 does not pin the image of its sandboxes.
         runtime.findSandboxImage().ifPresent(references::add);

@@ -2,6 +2,7 @@ package io.trireme.node.kubelet.image;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.trireme.api.pod.PodOrigin;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.events.EventRecorder;
@@ -20,14 +21,31 @@ import java.util.concurrent.Semaphore;
 public final class ImagePuller {
     private static final int PARALLEL_PULLS_MAX = 5;
 
+    /**
+     * A registry that works rejects a pull of this digest at once. Unlike a request of the agent's
+     * own, that pull goes through containerd's mirrors, proxies and CAs.
+     */
+    private static final String ABSENT_DIGEST = "@sha256:" + "0".repeat(64);
+
     private final ContainerRuntime runtime;
     private final ReferencedObjects references;
     private final NodeCredentials node;
     private final BuiltInImages builtIn;
+    private final Optional<PeerFallback> fallback;
     private final Semaphore slots = new Semaphore(PARALLEL_PULLS_MAX, true);
 
+    /** A puller that never asks other nodes. */
     public ImagePuller(
             ContainerRuntime runtime, ReferencedObjects references, NodeCredentials node) {
+        this(runtime, references, node, Optional.empty());
+    }
+
+    public ImagePuller(
+            ContainerRuntime runtime,
+            ReferencedObjects references,
+            NodeCredentials node,
+            Optional<PeerImages> peers) {
+        this.fallback = peers.map(found -> new PeerFallback(found, PeerFallback.Timing.DEFAULT));
         this.runtime = runtime;
         this.references = references;
         this.node = node;
@@ -43,23 +61,50 @@ public final class ImagePuller {
     }
 
     /**
-     * Pulls with each matching credential of the pod, then of the node, until one works.
+     * @throws CriException the registry's failure
+     */
+    PulledImage pull(
+            Pod pod, PodImages.Request wanted, Cri.PodSandboxConfig sandbox, EventRecorder events)
+            throws InterruptedException {
+        String image = wanted.image();
+        if (BuiltInImages.NAMES.contains(image)) {
+            return new PulledImage(builtIn.require(image), Optional.empty());
+        }
+        List<Cri.AuthConfig> credentials = credentials(pod, image, events);
+        // Always asks for the registry's present content, and for its check of the credentials.
+        // The control plane cannot vouch for a static pod.
+        if (fallback.isEmpty() || "Always".equals(wanted.pullPolicy()) || PodOrigin.isStatic(pod)) {
+            return new PulledImage(pull(image, sandbox, credentials), Optional.empty());
+        }
+        String absent = ImageReference.parse(image).orElseThrow().name() + ABSENT_DIGEST;
+        var probe = request(absent, sandbox);
+        credentials.stream().findFirst().ifPresent(probe::setAuth);
+        return fallback.get()
+                .pull(
+                        pod,
+                        image,
+                        () -> pull(image, sandbox, credentials),
+                        () -> runtime.pullImage(probe.build()),
+                        events);
+    }
+
+    private static Cri.PullImageRequest.Builder request(
+            String image, Cri.PodSandboxConfig sandbox) {
+        return Cri.PullImageRequest.newBuilder()
+                .setImage(Cri.ImageSpec.newBuilder().setImage(image).setUserSpecifiedImage(image))
+                .setSandboxConfig(sandbox);
+    }
+
+    /**
+     * Pulls with each credential until one works.
      *
      * @throws CriException the last attempt's failure
      */
-    Cri.Image pull(Pod pod, String image, Cri.PodSandboxConfig sandbox, EventRecorder events)
+    private Cri.Image pull(
+            String image, Cri.PodSandboxConfig sandbox, List<Cri.AuthConfig> candidates)
             throws InterruptedException {
-        if (BuiltInImages.NAMES.contains(image)) {
-            return builtIn.require(image);
-        }
-        var request =
-                Cri.PullImageRequest.newBuilder()
-                        .setImage(
-                                Cri.ImageSpec.newBuilder()
-                                        .setImage(image)
-                                        .setUserSpecifiedImage(image))
-                        .setSandboxConfig(sandbox);
-        Iterator<Cri.AuthConfig> credentials = credentials(pod, image, events).iterator();
+        var request = request(image, sandbox);
+        Iterator<Cri.AuthConfig> credentials = candidates.iterator();
         slots.acquire();
         try {
             while (true) {

@@ -1,16 +1,18 @@
 package io.trireme.node.kubelet.image;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The registry and repository of an image name.
+ * The parts of an image name.
  *
  * @param registry host and optional port
+ * @param version {@code @DIGEST} if the name has a digest, otherwise {@code :TAG}
  */
-record ImageReference(String registry, String repository) {
+public record ImageReference(String registry, String repository, String version) {
     static final String DEFAULT_REGISTRY = "docker.io";
 
     private static final int LENGTH_MAX = 512;
@@ -22,7 +24,7 @@ record ImageReference(String registry, String repository) {
             Pattern.compile("[a-z0-9]++(?:(?:__|[._]|-++)[a-z0-9]++)*+");
 
     /** Empty if the text is no image name. */
-    static Optional<ImageReference> parse(String image) {
+    public static Optional<ImageReference> parse(String image) {
         Matcher matcher = NAME_AND_VERSION.matcher(image);
         if (image.length() > LENGTH_MAX || !matcher.matches()) {
             return Optional.empty();
@@ -37,12 +39,40 @@ record ImageReference(String registry, String repository) {
             return Optional.empty();
         }
         boolean official = registry.equals(DEFAULT_REGISTRY) && !repository.contains("/");
+        String tag = Objects.requireNonNullElse(matcher.group(2), ":latest");
         return Optional.of(
-                new ImageReference(registry, official ? "library/" + repository : repository));
+                new ImageReference(
+                        registry,
+                        official ? "library/" + repository : repository,
+                        Objects.requireNonNullElse(matcher.group(3), tag)));
     }
 
     /** The full name without a tag or digest. */
     String name() {
         return registry + "/" + repository;
+    }
+
+    public Optional<String> findDigest() {
+        return version.startsWith("@") ? Optional.of(version.substring(1)) : Optional.empty();
+    }
+
+    /** The name under which containerd keeps the image. */
+    public String canonical() {
+        return registry.equals("index." + DEFAULT_REGISTRY)
+                ? DEFAULT_REGISTRY
+                        + (repository.contains("/") ? "/" : "/library/")
+                        + repository
+                        + version
+                : name() + version;
+    }
+
+    ImageReference withDigest(String digest) {
+        return new ImageReference(registry, repository, "@" + digest);
+    }
+
+    static boolean isRegistry(String text) {
+        return REGISTRY.matcher(text).matches()
+                && !text.startsWith(".")
+                && parse(text + "/a").filter(image -> image.registry.equals(text)).isPresent();
     }
 }

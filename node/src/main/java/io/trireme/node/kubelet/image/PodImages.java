@@ -109,7 +109,7 @@ public final class PodImages {
         pull.backoffReported = false;
         pull.thread =
                 Optional.of(
-                        tasks.start("image-pull", () -> pull(pod, image, sandbox, pull, events)));
+                        tasks.start("image-pull", () -> pull(pod, request, sandbox, pull, events)));
         return new ImageOutcome.Pulling();
     }
 
@@ -149,19 +149,25 @@ public final class PodImages {
     }
 
     private void pull(
-            Pod pod, String image, Cri.PodSandboxConfig sandbox, Pull pull, EventRecorder events)
+            Pod pod, Request request, Cri.PodSandboxConfig sandbox, Pull pull, EventRecorder events)
             throws InterruptedException {
+        String image = request.image();
         slots.acquire();
         events.normal(pod, "Pulling", "Pulling image \"" + image + "\"");
         var began = Deadline.now();
         try {
-            Cri.Image pulled = puller.pull(pod, image, sandbox, events);
+            PulledImage pulled = puller.pull(pod, request, sandbox, events);
+            String source = pulled.peer().map(node -> " from node " + node).orElse("");
             events.normal(
                     pod,
                     "Pulled",
-                    "Successfully pulled image \"%s\" in %dms. Image size: %d bytes."
-                            .formatted(image, began.elapsed().toMillis(), pulled.getSize()));
-            pull.image = Optional.of(pulled);
+                    "Successfully pulled image \"%s\"%s in %dms. Image size: %d bytes."
+                            .formatted(
+                                    image,
+                                    source,
+                                    began.elapsed().toMillis(),
+                                    pulled.image().getSize()));
+            pull.image = Optional.of(pulled.image());
         } catch (RuntimeException e) {
             String message =
                     e instanceof CriException failure ? failure.description() : e.toString();

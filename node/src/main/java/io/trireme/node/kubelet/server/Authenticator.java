@@ -51,7 +51,7 @@ final class Authenticator {
      *     reviewed now
      */
     User require(ApiRequest request) throws InterruptedException {
-        var user = certificates.find(request, clock.instant());
+        var user = findByCertificate(request);
         if (user.isPresent()) {
             var groups = new ArrayList<>(user.get().groups());
             groups.add(User.AUTHENTICATED);
@@ -62,6 +62,10 @@ final class Authenticator {
             user = findByToken(header.substring(BEARER.length()).strip());
         }
         return user.orElseThrow(() -> Rejections.of(401, "Unauthorized"));
+    }
+
+    Optional<User> findByCertificate(ApiRequest request) {
+        return certificates.find(request, clock.instant());
     }
 
     private Optional<User> findByToken(String token) throws InterruptedException {

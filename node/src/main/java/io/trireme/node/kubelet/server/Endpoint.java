@@ -16,6 +16,8 @@ enum Endpoint {
     CONFIGZ("configz", "configz", "proxy"),
     STATS("stats", "stats"),
     NODE_LOGS("logs", "log"),
+    /** The control plane decides on each transfer, and no permission replaces that. */
+    IMAGES("images"),
     OTHER("other", "proxy");
 
     private final String segment;

@@ -4,6 +4,7 @@ import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.kubelet.RunningPods;
+import io.trireme.node.kubelet.image.ImageSender;
 import io.trireme.serving.TextReply;
 import io.trireme.serving.http.PlainTextFailures;
 import io.trireme.serving.http.RequestHandler;
@@ -22,7 +23,8 @@ record KubeletHandler(
         LogsEndpoint logs,
         NodeLogsEndpoint nodeLogs,
         StreamEndpoints streams,
-        PodStreams limit)
+        PodStreams limit,
+        ImageSender images)
         implements RequestHandler {
     private static final PlainTextFailures FAILURES = new PlainTextFailures();
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(20);
@@ -37,6 +39,16 @@ record KubeletHandler(
     @Override
     public void handle(ApiRequest request, Target target) throws IOException, InterruptedException {
         var endpoint = Endpoint.of(request.path());
+        if (endpoint == Endpoint.IMAGES) {
+            images.handle(
+                    request,
+                    authenticator.findByCertificate(request),
+                    reply -> {
+                        status.count(endpoint, reply.status());
+                        target.send(reply);
+                    });
+            return;
+        }
         Runnable release = () -> {};
         try {
             ApiReply reply;
@@ -90,7 +102,7 @@ record KubeletHandler(
             case ATTACH -> streams.attach(request, parameters);
             case PORT_FORWARD -> streams.portForward(request, parameters);
             case NODE_LOGS -> nodeLogs.reply(request, parameters);
-            case OTHER -> TextReply.pageNotFound();
+            case IMAGES, OTHER -> TextReply.pageNotFound();
         };
     }
 }

@@ -5,6 +5,7 @@ import io.trireme.apiserver.http.HttpServerConfig;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.RunningPods;
+import io.trireme.node.kubelet.image.ImageSender;
 import io.trireme.serving.ClientCertificates;
 import io.trireme.serving.http.HttpListener;
 import io.trireme.serving.http.HttpServer;
@@ -55,7 +56,8 @@ public final class KubeletServer implements AutoCloseable {
                         new LogsEndpoint(pods, runtime, node.clock()),
                         new NodeLogsEndpoint(Path.of("/var/log")),
                         new StreamEndpoints(pods, runtime),
-                        new PodStreams());
+                        new PodStreams(),
+                        new ImageSender(node.client(), runtime));
         var listener =
                 new HttpListener(
                         "kubelet",

@@ -5,7 +5,10 @@ import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.eviction.EvictionManager;
+import io.trireme.node.kubelet.image.ImageArchives;
 import io.trireme.node.kubelet.image.ImageCollector;
+import io.trireme.node.kubelet.image.NodeEvents;
+import io.trireme.node.kubelet.image.RegistryHosts;
 import io.trireme.node.kubelet.pod.NodeState;
 import io.trireme.node.kubelet.shutdown.Logind;
 import io.trireme.node.kubelet.shutdown.ShutdownManager;
@@ -25,14 +28,17 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.BooleanSupplier;
 
-/** The threads that protect the machine: eviction, image garbage collection and node shutdown. */
-final class Housekeeping implements EvictionManager.Host, AutoCloseable {
+/** The threads that look after the machine: eviction, its images and node shutdown. */
+final class Housekeeping implements EvictionManager.Host, NodeEvents, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Housekeeping.class);
     private static final Duration IMAGE_GC_PERIOD = Duration.ofMinutes(5);
     private static final Duration RETRY = Duration.ofSeconds(10);
+    private static final Duration ARCHIVES_WAIT = Duration.ofSeconds(1);
 
     /** After this time a pod that cannot be synced does not hold up evictions. */
     private static final Duration START_GRACE = Duration.ofMinutes(2);
@@ -43,6 +49,8 @@ final class Housekeeping implements EvictionManager.Host, AutoCloseable {
     private final NodeStatusReporter reporter;
     private final NodeStatistics stats;
     private final ImageCollector images;
+    private final Optional<ImageArchives> archives;
+    private final Optional<RegistryHosts> registries;
     private final Tasks tasks = new Tasks();
     private final Deadline startGrace = Deadline.in(START_GRACE);
 
@@ -58,11 +66,23 @@ final class Housekeeping implements EvictionManager.Host, AutoCloseable {
         this.workers = workers;
         this.reporter = reporter;
         this.stats = stats;
+        this.archives =
+                policy.imageFiles()
+                        .archiveDirectory()
+                        .map(
+                                path ->
+                                        new ImageArchives(
+                                                path, runtime, this, workers::imagesChanged));
+        this.registries =
+                policy.imageFiles()
+                        .registryConfig()
+                        .map(path -> new RegistryHosts(path, runtime, this));
         this.images =
                 new ImageCollector(
                         policy.imageGc(),
                         runtime,
                         workers::pods,
+                        () -> archives.map(ImageArchives::names).orElse(Set.of()),
                         context.metrics(),
                         Deadline.now()::elapsed);
     }
@@ -70,6 +90,8 @@ final class Housekeeping implements EvictionManager.Host, AutoCloseable {
     void start() {
         var eviction = new EvictionManager(policy.eviction(), context, workers.control(), this);
         repeat("eviction", eviction::check);
+        archives.ifPresent(present -> repeat("image-archives", present::sync));
+        registries.ifPresent(present -> repeat("registry-hosts", present::sync));
         if (policy.imageGc().highPercent() < 100 || policy.imageGc().maximumAge().isPositive()) {
             repeat("image-gc", this::collectImages);
         }
@@ -99,12 +121,19 @@ final class Housekeeping implements EvictionManager.Host, AutoCloseable {
     }
 
     private Duration collectImages() throws IOException, InterruptedException {
+        if (!knowsArchives()) {
+            return ARCHIVES_WAIT;
+        }
         // The images of pods that are not listed yet would count as unused.
         if (workers.awaitSynced(RETRY)) {
             images.collect(nodeStats().imageFs())
                     .ifPresent(message -> warn("FreeDiskSpaceFailed", message));
         }
         return IMAGE_GC_PERIOD;
+    }
+
+    private boolean knowsArchives() {
+        return archives.map(ImageArchives::hasSynced).orElse(true);
     }
 
     private void shuttingDown(boolean value) {
@@ -137,7 +166,9 @@ final class Housekeeping implements EvictionManager.Host, AutoCloseable {
     @Override
     public void removeUnusedImages() throws InterruptedException {
         try {
-            images.removeAllUnused();
+            if (knowsArchives()) {
+                images.removeAllUnused();
+            }
         } catch (CriException e) {
             warn("ImageGCFailed", e.getMessage());
         }
@@ -146,6 +177,11 @@ final class Housekeeping implements EvictionManager.Host, AutoCloseable {
     @Override
     public void reportPressure(SortedSet<String> conditions) {
         reporter.update(state -> new NodeState(conditions, state.shuttingDown()));
+    }
+
+    @Override
+    public void inform(String reason, String message) {
+        context.events().normal(reporter.node(), reason, message);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.RunningPods;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
+import io.trireme.node.kubelet.image.PeerImages;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
 import io.trireme.node.kubelet.stats.NodeStatistics;
 import io.trireme.node.kubelet.status.Machine;
@@ -55,7 +56,8 @@ public final class Kubelet implements RunningPods, AutoCloseable {
             NodeContext context,
             ContainerRuntime runtime,
             NetworkGate network,
-            NetworkHealth networkHealth) {
+            NetworkHealth networkHealth,
+            PeerImages peerImages) {
         var machine = Machine.read(config.rootDirectory(), config.maxPods());
         Informer<Node> node =
                 context.informers()
@@ -71,7 +73,8 @@ public final class Kubelet implements RunningPods, AutoCloseable {
         var view =
                 new NodeView(
                         policy, capacity, allocatable, PodCgroups.MOUNT, node, reporter, network);
-        var workers = new PodWorkers(config, context, runtime, monitor, view);
+        var workers =
+                new PodWorkers(config, context, runtime, monitor, view, Optional.of(peerImages));
         var statistics =
                 new NodeStatistics(
                         new NodeStatistics.Sources(

@@ -19,6 +19,7 @@ import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
 import io.trireme.node.kubelet.image.ImagePuller;
 import io.trireme.node.kubelet.image.NodeCredentials;
+import io.trireme.node.kubelet.image.PeerImages;
 import io.trireme.node.kubelet.plugin.PluginRegistry;
 import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.PodControl;
@@ -65,7 +66,8 @@ public final class PodWorkers implements AutoCloseable {
             NodeContext context,
             ContainerRuntime runtime,
             RuntimeMonitor monitor,
-            NodeView node) {
+            NodeView node,
+            Optional<PeerImages> peers) {
         this.pods =
                 context.informers()
                         .informer(
@@ -105,7 +107,8 @@ public final class PodWorkers implements AutoCloseable {
                         new ImagePuller(
                                 runtime,
                                 references,
-                                new NodeCredentials(root, config.cloud().credentialProviders())),
+                                new NodeCredentials(root, config.cloud().credentialProviders()),
+                                peers),
                         new Checks(runtime, context.eventLoops()),
                         new PodStatusWriter(context, pods),
                         node.network());
@@ -128,6 +131,11 @@ public final class PodWorkers implements AutoCloseable {
 
     private Optional<List<Pod>> findListedPods() {
         return pods.hasSynced() ? Optional.of(pods()) : Optional.empty();
+    }
+
+    /** Lets pods that wait for an image look for it again. */
+    public void imagesChanged() {
+        all().forEach(PodWorker::inputChanged);
     }
 
     private void devicesChanged() {

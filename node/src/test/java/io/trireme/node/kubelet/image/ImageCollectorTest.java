@@ -32,6 +32,7 @@ final class ImageCollectorTest {
     private final List<Pod> pods = new ArrayList<>();
     private Duration now = Duration.ZERO;
 
+    private Set<String> archived = Set.of();
     private final ContainerRuntime runtime =
             (ContainerRuntime)
                     Proxy.newProxyInstance(
@@ -63,6 +64,7 @@ final class ImageCollectorTest {
                 new ImageGcConfig(highPercent, 70, Duration.ofMinutes(2), maximumAge),
                 runtime,
                 () -> pods,
+                () -> archived,
                 new MetricRegistry(),
                 () -> now);
     }
@@ -85,6 +87,16 @@ final class ImageCollectorTest {
 
     private static Optional<FsStats> used(int percent) {
         return Optional.of(new FsStats(Instant.EPOCH, 100 - percent, 100, 0, 0, 0, 0));
+    }
+
+    @Test
+    void imagesOfArchivesStay() throws InterruptedException {
+        add("a", "b");
+        archived = Set.of("b");
+
+        collector(85, Duration.ZERO).removeAllUnused();
+
+        assertEquals(Set.of("b"), images.keySet());
     }
 
     @Test

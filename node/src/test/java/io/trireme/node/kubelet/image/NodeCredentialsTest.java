@@ -106,7 +106,7 @@ final class NodeCredentialsTest {
                     () ->
                             puller.pull(
                                     pod,
-                                    "a.example/app:1",
+                                    new PodImages.Request("c", "a.example/app:1", "Always"),
                                     Cri.PodSandboxConfig.getDefaultInstance(),
                                     node.context.events()));
         }

@@ -162,7 +162,8 @@ final class PodWorkersTest {
                                 root.resolve("cgroup"),
                                 informer,
                                 reporter,
-                                network));
+                                network),
+                        Optional.empty());
         monitor.start(workers::runtimeChanged, reporter::wake);
         workers.start();
         reporter.start();

@@ -1,0 +1,48 @@
+package io.trireme.node.agent;
+
+import io.trireme.api.io.SslContexts;
+import io.trireme.api.pem.Pem;
+import io.trireme.node.kubelet.image.ImageFetcher;
+
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+import javax.net.ssl.SSLContext;
+
+/**
+ * Mutual TLS to the kubelets of other nodes. A peer is known by its certificate's subject, because
+ * the certificate of a node on a server's machine has no address.
+ */
+final class PeerTls implements ImageFetcher.Tls {
+    private final DataDirectory directory;
+    private final String ownName;
+    private final List<X509Certificate> cas;
+
+    PeerTls(DataDirectory directory, String ownName, byte[] caPem) {
+        this.directory = directory;
+        this.ownName = ownName;
+        this.cas = Pem.certificates(caPem);
+    }
+
+    /** Reads the client certificate each time, since it rotates. */
+    @Override
+    public SSLContext to(String node) throws IOException {
+        Credential own =
+                directory
+                        .find(NodeCertificate.client(ownName).fileName(), Credential::parse)
+                        .orElseThrow(() -> new IOException("this node has no client certificate"));
+        return SslContexts.of(
+                SslContexts.checking(
+                        (chain, type) -> {
+                            SslContexts.trusting(cas).checkServerTrusted(chain, type);
+                            // A client certificate's description is the node's subject alone.
+                            if (!NodeCertificate.client(node).matches(chain[0])) {
+                                throw new CertificateException(
+                                        "the certificate is not that of node " + node);
+                            }
+                        }),
+                SslContexts.presenting(own.chain(), own.key()));
+    }
+}
