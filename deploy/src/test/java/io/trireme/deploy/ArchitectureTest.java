@@ -35,7 +35,7 @@ final class ArchitectureTest {
                     .definedBy(
                             packages(
                                     "address|archive|backup|certificates|check|console|encryption"),
-                            packages("history|importing|join|logging|loopback"),
+                            packages("history|images|importing|join|logging|loopback"),
                             packages(
                                     "memory|monitoring|roles|scheduling|status|store|support|virtualip"))
                     .layer("configuration")

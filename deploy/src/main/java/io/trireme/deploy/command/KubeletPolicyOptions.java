@@ -7,12 +7,14 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.Values;
 import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
+import io.trireme.node.kubelet.image.ImageFiles;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.Sysctls;
 import io.trireme.node.kubelet.shutdown.ShutdownConfig;
 
 import picocli.CommandLine.Option;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -94,6 +96,20 @@ final class KubeletPolicyOptions {
     private String transitionPeriod = "5m";
 
     @Option(
+            names = "--image-archive-dir",
+            paramLabel = "DIR",
+            description =
+                    "image archives to import; \"\" for none (default: /var/lib/trireme-images)")
+    private String archiveDirectory;
+
+    @Option(
+            names = "--registry-config",
+            paramLabel = "FILE",
+            description =
+                    "registries' mirrors and CAs; \"\" for none (default: /etc/trireme/registries.yaml)")
+    private String registryConfig;
+
+    @Option(
             names = "--image-gc-high-threshold",
             paramLabel = "PERCENT",
             description =
@@ -137,7 +153,8 @@ final class KubeletPolicyOptions {
     KubeletPolicy policy(Path dataDirectory) {
         try {
             return new KubeletPolicy(
-                    manifestDirectory(dataDirectory).map(Path::toAbsolutePath),
+                    path(manifestPath, dataDirectory.resolve("manifests"))
+                            .map(Path::toAbsolutePath),
                     EvictionConfig.parse(
                             new EvictionConfig.Flags(
                                     evictionHard, evictionSoft, softGracePeriod, minimumReclaim),
@@ -155,16 +172,27 @@ final class KubeletPolicyOptions {
                             duration(
                                     "--shutdown-grace-period-critical-pods",
                                     shutdownCriticalPeriod)),
-                    new Sysctls(unsafeSysctls));
+                    new Sysctls(unsafeSysctls),
+                    imageFiles());
         } catch (IllegalArgumentException e) {
             throw new ConfigException(e.getMessage(), e);
         }
     }
 
-    private Optional<Path> manifestDirectory(Path dataDirectory) {
-        return manifestPath == null
-                ? Optional.of(dataDirectory.resolve("manifests"))
-                : Optional.of(manifestPath).filter(text -> !text.isEmpty()).map(Values::path);
+    /** The defaults are outside the data directory, so they can be filled before a join. */
+    private ImageFiles imageFiles() {
+        var registries = path(registryConfig, Path.of("/etc/trireme/registries.yaml"));
+        if (registryConfig != null && registries.filter(Files::notExists).isPresent()) {
+            throw AgentOptions.invalid("--registry-config", registryConfig, "a file that exists");
+        }
+        return new ImageFiles(
+                path(archiveDirectory, Path.of("/var/lib/trireme-images")), registries);
+    }
+
+    private static Optional<Path> path(String option, Path preset) {
+        return option == null
+                ? Optional.of(preset)
+                : Optional.of(option).filter(text -> !text.isEmpty()).map(Values::path);
     }
 
     private static Amounts amounts(String option, Map<String, String> given) {

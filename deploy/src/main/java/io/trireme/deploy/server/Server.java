@@ -32,6 +32,7 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.console.ConsolePage;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.encryption.SecretsRoutes;
+import io.trireme.deploy.images.ImageSourcesRoute;
 import io.trireme.deploy.join.JoinRoutes;
 import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.loopback.LoopbackTransport;
@@ -194,7 +195,8 @@ public final class Server implements AutoCloseable {
                         scheduler,
                         resources.reader(),
                         resources.authorizer(),
-                        new SecretsRoutes(encryption).before(status));
+                        new ImageSourcesRoute(resources.reader())
+                                .before(new SecretsRoutes(encryption).before(status)));
         var system = new CompletableFuture<ApiClient>();
         var joins =
                 new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);

@@ -29,6 +29,11 @@ rm -rf /etc/cni /etc/hosts /etc/resolv.conf /etc/hostname
 mkdir -p /etc/cni/net.d
 cp "$cluster/$name/hosts" /etc/
 echo "$name" >/etc/hostname
+# All nodes have the cluster's registries, and never the host's.
+rm -rf /etc/trireme /etc/containerd
+mkdir /etc/trireme /etc/containerd
+ln -s "$cluster/registries.yaml" /etc/trireme/
+ln -s "$cluster/certs.d" /etc/containerd/
 
 # Mounted again, the cgroup hierarchies have the node's cgroup as their root.
 hierarchies=()

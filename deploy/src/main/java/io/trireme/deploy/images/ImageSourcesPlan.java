@@ -1,0 +1,181 @@
+package io.trireme.deploy.images;
+
+import io.trireme.api.pod.PodOrigin;
+import io.trireme.node.kubelet.image.ImageReference;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The choice of a digest for a pod's image, and of the nodes that may send it. Pure.
+ *
+ * <p>A node may send an image only if it has run it for a sibling: a pod of the same namespace that
+ * names the same image and has no pull secret that this pod lacks. A node writes its pods' statuses
+ * and its own, so a tag needs two nodes that report the same digest for it.
+ */
+final class ImageSourcesPlan {
+    private static final Pattern DIGEST = Pattern.compile("(?:^|@)(sha256:[0-9a-f]{64})$");
+    private static final Map<String, String> STATUS_FIELDS =
+            new TreeMap<>(
+                    Map.of(
+                            "containers", "containerStatuses",
+                            "initContainers", "initContainerStatuses",
+                            "ephemeralContainers", "ephemeralContainerStatuses"));
+
+    sealed interface Outcome {}
+
+    /**
+     * @param senders they need not be ready
+     */
+    record Allowed(String digest, SortedSet<String> senders) implements Outcome {}
+
+    record Denied(String reason) implements Outcome {}
+
+    private ImageSourcesPlan() {}
+
+    /**
+     * @param neighbours the pods of the pod's namespace
+     * @param nodes all Nodes; read only if the siblings do not settle a tag
+     */
+    static Outcome plan(
+            JsonNode pod,
+            ImageReference image,
+            List<? extends JsonNode> neighbours,
+            Supplier<? extends List<? extends JsonNode>> nodes) {
+        if (!mayFetch(pod, image)) {
+            return new Denied(
+                    "the pod has no container with this image and the policy IfNotPresent");
+        }
+        var reports = new TreeMap<String, SortedSet<String>>();
+        for (JsonNode other : neighbours) {
+            if (isSibling(other, pod)) {
+                for (String digest : reportedDigests(other, image)) {
+                    reports.computeIfAbsent(digest, _ -> new TreeSet<>()).add(nodeOf(other));
+                }
+            }
+        }
+        Optional<Allowed> best =
+                reports.entrySet().stream()
+                        .map(report -> new Allowed(report.getKey(), report.getValue()))
+                        .max(Comparator.comparingInt(allowed -> allowed.senders().size()));
+        if (best.isEmpty()) {
+            return new Denied(
+                    "no other node has run it for a pod of this namespace with the same pull secrets");
+        }
+        if (image.findDigest().isPresent() || best.get().senders().size() > 1) {
+            return best.get();
+        }
+        for (JsonNode node : nodes.get()) {
+            String name = text(node.at("/metadata/name"));
+            for (String digest : listedDigests(node, image)) {
+                if (reports.containsKey(digest) && !reports.get(digest).contains(name)) {
+                    return new Allowed(digest, reports.get(digest));
+                }
+            }
+        }
+        return new Denied(
+                "no two nodes report the same digest for its tag; name the image by its digest");
+    }
+
+    static String nodeOf(JsonNode pod) {
+        return text(pod.at("/spec/nodeName"));
+    }
+
+    private static boolean mayFetch(JsonNode pod, ImageReference image) {
+        return !isMirror(pod)
+                && !Set.of("Succeeded", "Failed").contains(text(pod.at("/status/phase")))
+                && STATUS_FIELDS.keySet().stream()
+                        .flatMap(field -> pod.path("spec").path(field).valueStream())
+                        .anyMatch(
+                                container ->
+                                        names(container.path("image"), image)
+                                                && text(container.path("imagePullPolicy"))
+                                                        .equals("IfNotPresent"));
+    }
+
+    private static boolean isSibling(JsonNode other, JsonNode pod) {
+        return !isMirror(other)
+                && !nodeOf(other).isEmpty()
+                && !nodeOf(other).equals(nodeOf(pod))
+                && pullSecrets(pod).containsAll(pullSecrets(other));
+    }
+
+    /** A node can create a mirror pod with any image, in any namespace. */
+    private static boolean isMirror(JsonNode pod) {
+        return pod.at("/metadata/annotations").has(PodOrigin.MIRROR);
+    }
+
+    private static Set<String> pullSecrets(JsonNode pod) {
+        return pod.at("/spec/imagePullSecrets")
+                .valueStream()
+                .map(secret -> text(secret.path("name")))
+                .collect(Collectors.toSet());
+    }
+
+    private static List<String> reportedDigests(JsonNode pod, ImageReference image) {
+        return STATUS_FIELDS.entrySet().stream()
+                .flatMap(fields -> statuses(pod, fields.getKey(), fields.getValue(), image))
+                // After a change of the spec, the status may still be that of the former image.
+                .filter(
+                        status ->
+                                pod.at("/metadata/generation").asLong(0) == 1
+                                        || names(status.path("image"), image)
+                                        || names(status.path("imageID"), image))
+                .flatMap(status -> findDigest(status.path("imageID")).stream())
+                .map(reported -> image.findDigest().orElse(reported))
+                .toList();
+    }
+
+    private static Stream<JsonNode> statuses(
+            JsonNode pod, String specField, String statusField, ImageReference image) {
+        Set<String> containers =
+                pod.path("spec")
+                        .path(specField)
+                        .valueStream()
+                        .filter(container -> names(container.path("image"), image))
+                        .map(container -> text(container.path("name")))
+                        .collect(Collectors.toSet());
+        return pod.path("status")
+                .path(statusField)
+                .valueStream()
+                .filter(status -> containers.contains(text(status.path("name"))));
+    }
+
+    /** The digests that a Node's status has beside the tag. */
+    private static List<String> listedDigests(JsonNode node, ImageReference image) {
+        String tag = image.canonical();
+        return node.at("/status/images")
+                .valueStream()
+                .map(entry -> entry.path("names"))
+                .filter(names -> names.valueStream().anyMatch(name -> text(name).equals(tag)))
+                .flatMap(JsonNode::valueStream)
+                .flatMap(name -> findDigest(name).stream())
+                .toList();
+    }
+
+    private static boolean names(JsonNode name, ImageReference image) {
+        return ImageReference.parse(text(name))
+                .filter(parsed -> parsed.canonical().equals(image.canonical()))
+                .isPresent();
+    }
+
+    private static Optional<String> findDigest(JsonNode name) {
+        return DIGEST.matcher(text(name)).results().findFirst().map(found -> found.group(1));
+    }
+
+    static String text(JsonNode value) {
+        return value.stringValueOpt().orElse("");
+    }
+}
