@@ -3,6 +3,7 @@ package io.trireme.store.backup;
 import io.trireme.store.Bytes;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyValue;
+import io.trireme.store.Revision;
 import io.trireme.store.core.AuthRows;
 import io.trireme.store.core.Lease;
 import io.trireme.store.core.LeaseRows;
@@ -20,6 +21,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Writes the state of a view of rows, record by record. One object per backup. */
 public final class BackupWriter {
@@ -50,22 +52,57 @@ public final class BackupWriter {
         }
     }
 
+    /**
+     * The state that a backup holds.
+     *
+     * @param floor the compact revision
+     * @param leases by id
+     * @param keys passes each key to its argument, in key order
+     */
+    public record State(
+            Revision revision,
+            Revision floor,
+            ClusterVersion version,
+            Iterable<Lease> leases,
+            Consumer<Consumer<KeyValue>> keys) {}
+
+    /** Writes a state that is not in a store, and so has no users or roles. */
+    public static BackupSummary write(State state, BackupOrigin origin, OutputStream target)
+            throws IOException {
+        try {
+            return new BackupWriter(target).write(state, List.of(), origin);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
     private BackupSummary write(RowView rows, BackupOrigin origin) throws IOException {
         StateHead head = StateHead.read(rows);
+        var state =
+                new State(
+                        head.revision(),
+                        head.floor(),
+                        VersionRow.read(rows),
+                        LeaseRows.all(rows),
+                        new StateReader(rows)::forEachLive);
+        return write(state, AuthRows.save(rows), origin);
+    }
+
+    private BackupSummary write(State state, List<AuthRows.SavedRow> auth, BackupOrigin origin)
+            throws IOException {
         out.write(BackupFormat.MAGIC);
-        List<AuthRows.SavedRow> auth = AuthRows.save(rows);
-        ClusterVersion version = VersionRow.read(rows);
+        ClusterVersion version = state.version();
         boolean initial = version.equals(ClusterVersion.INITIAL);
         int initialFormat = auth.isEmpty() ? BackupFormat.VERSION_PLAIN : BackupFormat.VERSION_AUTH;
         out.writeInt(initial ? initialFormat : BackupFormat.VERSION_CLUSTER);
         sizeBytes = (long) BackupFormat.MAGIC.length + Integer.BYTES;
-        writeOrigin(origin, head);
+        writeOrigin(origin, state);
         if (!initial) {
             begin(BackupFormat.CLUSTER_VERSION, Integer.BYTES);
             out.writeInt(version.value());
         }
         long leases = 0;
-        for (Lease lease : LeaseRows.all(rows)) {
+        for (Lease lease : state.leases()) {
             begin(BackupFormat.LEASE, 2 * Long.BYTES);
             out.writeLong(lease.id().value());
             out.writeLong(lease.ttlSeconds());
@@ -74,24 +111,24 @@ public final class BackupWriter {
         for (AuthRows.SavedRow saved : auth) {
             writeAuth(saved);
         }
-        new StateReader(rows).forEachLive(this::writeKey);
+        state.keys().accept(this::writeKey);
         begin(BackupFormat.END, 2 * Long.BYTES);
         out.writeLong(leases);
         out.writeLong(keys);
         pad();
         String sha256 = writeDigest();
         return new BackupSummary(
-                origin, head.revision(), head.floor(), leases, keys, sizeBytes, sha256, version);
+                origin, state.revision(), state.floor(), leases, keys, sizeBytes, sha256, version);
     }
 
-    private void writeOrigin(BackupOrigin origin, StateHead head) throws IOException {
+    private void writeOrigin(BackupOrigin origin, State state) throws IOException {
         byte[] cluster = origin.clusterId().getBytes(StandardCharsets.UTF_8);
         byte[] author = origin.createdBy().getBytes(StandardCharsets.UTF_8);
         begin(
                 BackupFormat.ORIGIN,
                 3L * Long.BYTES + 1 + 2 * Integer.BYTES + cluster.length + author.length);
-        out.writeLong(head.revision().value());
-        out.writeLong(head.floor().value());
+        out.writeLong(state.revision().value());
+        out.writeLong(state.floor().value());
         out.writeLong(origin.createdAt().toEpochMilli());
         out.writeByte(origin.confirmed() ? 1 : 0);
         out.writeInt(cluster.length);
