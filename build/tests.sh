@@ -16,6 +16,7 @@ need_test_programs() {
   PATH=$PATH:/usr/sbin:/sbin
   need kubectl "tests drive the real kubectl" kubectl kubernetes-client
   need etcdctl "tests drive the real etcdctl" etcd-client
+  need_without_service etcd "tests import its snapshots" etcd-server
   need openssl "tests inspect certificates" openssl
   need gcc "tests build a library that delays fsync" build-essential gcc
   need setsid "it starts servers that outlive a command" util-linux
@@ -38,6 +39,12 @@ need_test_programs() {
 need_add_on_programs() {
   need curl "tests call an Ingress with it" curl
   need_without_service docker-registry "tests pull images from it" docker-registry
+  PATH=$PATH:$PWD/target/tools/kubernetes/bin
+  if ! command -v kube-apiserver >/dev/null || ! command -v kube-controller-manager >/dev/null; then
+    command -v micromamba >/dev/null ||
+      fail "kube-apiserver or kube-controller-manager is missing; put both on the PATH, or install micromamba"
+    micromamba create -q -y -p "$PWD/target/tools/kubernetes" -c conda-forge kubernetes-server
+  fi
   PATH=$PATH:$PWD/target/tools/traefik/bin
   if command -v traefik >/dev/null; then return 0; fi
   command -v micromamba >/dev/null || fail "traefik is missing; put it on the PATH, or install micromamba"

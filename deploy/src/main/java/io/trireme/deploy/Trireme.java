@@ -11,6 +11,7 @@ import io.trireme.deploy.command.ExplainCommand;
 import io.trireme.deploy.command.HaproxyCommand;
 import io.trireme.deploy.command.HollowNodesCommand;
 import io.trireme.deploy.command.ImageCommand;
+import io.trireme.deploy.command.ImportCommand;
 import io.trireme.deploy.command.InitCommand;
 import io.trireme.deploy.command.JoinCommand;
 import io.trireme.deploy.command.KubeconfigCommand;
@@ -63,6 +64,7 @@ import java.util.Arrays;
             SupportBundleCommand.class,
             ImageCommand.class,
             StoreCommand.class,
+            ImportCommand.class,
             UpgradeCommand.class,
             SecretsCommand.class,
             PkiCommand.class,

@@ -55,13 +55,18 @@ public record SealedSecrets(
                         config.clusterId(),
                         SharedSecrets.readPresent(config.pkiDir()).files(),
                         config.backups().clusterSettings());
+        return secrets.write(backup, key);
+    }
+
+    /** Seals these secrets beside a backup, and reads them back. */
+    public Path write(Path backup, RecoveryKey key) throws IOException {
         try (var file = NewFile.begin(beside(backup))) {
             file.write(
                     out -> {
                         out.write(HEADER);
-                        out.write(key.seal(HEADER, JsonMapper.shared().writeValueAsBytes(secrets)));
+                        out.write(key.seal(HEADER, JsonMapper.shared().writeValueAsBytes(this)));
                     });
-            if (!unseal(file.part(), key).equals(secrets)) {
+            if (!unseal(file.part(), key).equals(this)) {
                 throw new IOException(file.part() + " does not hold what was written");
             }
             return file.keep();

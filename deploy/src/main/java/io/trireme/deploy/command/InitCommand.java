@@ -54,6 +54,7 @@ public final class InitCommand implements Callable<Integer> {
             description = "the old cluster's recovery.key, which --restore needs")
     private Path recoveryKey;
 
+    @Mixin private InitImport imported;
     @Mixin private MachineRun run;
 
     private record Report(
@@ -71,6 +72,7 @@ public final class InitCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "pass --restore and --recovery-key together");
         }
+        imported.requireValid();
         Optional<Restore> restore;
         try {
             restore =
@@ -84,7 +86,10 @@ public final class InitCommand implements Callable<Integer> {
         return run.run(
                 machine -> {
                     MachineSpec own = options.spec(true);
-                    Init.JoinCommands join = new Init(machine, own, restore).run(lifetime);
+                    Init.JoinCommands join =
+                            imported.isGiven()
+                                    ? imported.init(machine, own, lifetime, run::say)
+                                    : new Init(machine, own, restore).run(lifetime);
                     String kubeconfig = MachineFiles.SYSTEM.adminKubeconfig().toString();
                     run.say(
                             """

@@ -1,0 +1,120 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ShellText;
+import io.trireme.deploy.importing.Import;
+import io.trireme.deploy.pki.RecoveryKey;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** Converts another distribution's cluster into a backup. */
+@Command(
+        name = "import",
+        description = {
+            "Converts a kubeadm or k3s cluster into a backup, with its objects, CAs and service account key.",
+            "`init --restore` and `store restore` create the cluster from it; `init --import` does both steps. The source is only read."
+        },
+        sortOptions = false,
+        abbreviateSynopsis = true,
+        mixinStandardHelpOptions = true)
+public final class ImportCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+
+    @Parameters(
+            paramLabel = "SOURCE",
+            description = "an etcd snapshot, or a running etcd such as https://127.0.0.1:2379")
+    private String source;
+
+    @Option(
+            names = "--to",
+            paramLabel = "DIR",
+            description =
+                    "a new directory for the backup, its sealed secrets and their recovery key")
+    private Optional<Path> to = Optional.empty();
+
+    @Option(
+            names = "--dry-run",
+            description = "list what would and would not be imported, and exit")
+    private boolean dryRun;
+
+    @Mixin private ImportOptions options;
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "a key of server.yaml, in place of the detected value")
+    private Map<String, String> settings = Map.of();
+
+    @Mixin private ReportFormat format;
+
+    @Override
+    public Integer call() throws IOException {
+        if (to.isEmpty() && !dryRun) {
+            throw new ParameterException(spec.commandLine(), "pass --to DIR or --dry-run");
+        }
+        Optional<Path> target = to.map(path -> path.toAbsolutePath().normalize());
+        target.ifPresent(ImportCommand::requireNew);
+        Path parent =
+                target.map(Path::getParent).orElse(Path.of(System.getProperty("java.io.tmpdir")));
+        try (var work = new Import(parent, InstantSource.system().instant())) {
+            Import.Converted converted = options.read(work, source, settings, this::say);
+            if (format.isJson()) {
+                format.print(spec.commandLine().getOut(), converted.report());
+            }
+            options.requireComplete(converted);
+            if (dryRun) {
+                say("Nothing was created (--dry-run).");
+            } else {
+                converted.write(target.orElseThrow());
+                sayNextSteps(target.orElseThrow());
+            }
+        }
+        return 0;
+    }
+
+    private static void requireNew(Path target) {
+        if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new ConfigException(target + " already exists; name a new directory");
+        }
+        if (!Files.isDirectory(target.getParent())) {
+            throw new ConfigException("there is no directory " + target.getParent());
+        }
+    }
+
+    private void sayNextSteps(Path target) {
+        String files =
+                ShellText.quoted(target.resolve(Import.BACKUP).toString())
+                        + " --recovery-key "
+                        + ShellText.quoted(RecoveryKey.file(target).toString());
+        say(
+                """
+
+                Wrote %s. Keep it secret: it gives control of the cluster.
+                To create the cluster on this machine, with the options above:
+                  sudo trireme init --restore %2$s
+                To look at it in a local cluster:
+                  trireme store restore %2$s --nodes 0"""
+                        .formatted(target, files));
+    }
+
+    private void say(String line) {
+        var out = format.isJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
+        out.println(line);
+        out.flush();
+    }
+}

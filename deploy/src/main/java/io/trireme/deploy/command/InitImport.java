@@ -1,0 +1,123 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.importing.Import;
+import io.trireme.deploy.importing.ImportedSettings;
+import io.trireme.deploy.install.Init;
+import io.trireme.deploy.install.Machine;
+import io.trireme.deploy.install.MachineSpec;
+import io.trireme.deploy.install.Restore;
+import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.deploy.pki.RecoveryKey;
+
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** {@code init --import}: an import into a temporary backup, and {@code init --restore} from it. */
+final class InitImport {
+    /** A fixed place, so that a repeated {@code init} names the same backup and cleans up. */
+    private static final Path WORK = Path.of("/var/lib/trireme-import");
+
+    /** The keys that an import detects. {@code init} applies the others itself. */
+    private static final List<String> DETECTED =
+            List.of("service-cidr", "cluster-cidr", "service-account-issuer", "api-audiences");
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+            names = "--import",
+            paramLabel = "SOURCE",
+            description =
+                    "create the cluster from a kubeadm or k3s cluster's etcd snapshot or etcd URL; needs --old-pki")
+    private Optional<String> source = Optional.empty();
+
+    @Mixin private ImportOptions options;
+
+    boolean isGiven() {
+        return source.isPresent();
+    }
+
+    void requireValid() {
+        if (isGiven() && spec.commandLine().getParseResult().hasMatchedOption("--restore")) {
+            throw new ParameterException(
+                    spec.commandLine(), "pass --import or --restore, not both");
+        }
+        if (!isGiven() && options.isAnyGiven()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--old-pki, --encryption-provider-config, --etcd-* and --allow-loss need --import");
+        }
+    }
+
+    /** The machine's lock keeps other runs out of the temporary directory. */
+    Init.JoinCommands init(
+            Machine machine,
+            MachineSpec own,
+            Optional<Duration> tokenLifetime,
+            Consumer<String> out)
+            throws IOException, InterruptedException {
+        if (Files.exists(WORK)) {
+            PrivateFolder.delete(WORK);
+        }
+        PrivateFolder.make(WORK);
+        try {
+            Path files = WORK.resolve("files");
+            ImportedSettings found = convert(own, files, out);
+            var restore = Restore.read(files.resolve(Import.BACKUP), RecoveryKey.file(files));
+            return new Init(machine, with(own, found), Optional.of(restore)).run(tokenLifetime);
+        } finally {
+            PrivateFolder.delete(WORK);
+        }
+    }
+
+    private ImportedSettings convert(MachineSpec own, Path files, Consumer<String> out)
+            throws IOException {
+        var settings = new TreeMap<>(own.settings());
+        settings.keySet().retainAll(DETECTED);
+        try (var work = new Import(WORK, InstantSource.system().instant())) {
+            Import.Converted converted = options.read(work, source.orElseThrow(), settings, out);
+            options.requireComplete(converted);
+            converted.write(files);
+            return converted.report().settings();
+        }
+    }
+
+    /** Adds the detected names, and the agent's options that the operator has not given. */
+    private static MachineSpec with(MachineSpec own, ImportedSettings found) {
+        // --disable may be repeated, and then adds up.
+        List<String> given =
+                own.agentArguments().stream()
+                        .map(InitImport::optionName)
+                        .filter(name -> !name.equals("--disable"))
+                        .toList();
+        Stream<String> added =
+                found.agentArguments().stream()
+                        .filter(argument -> own.agent() && !given.contains(optionName(argument)));
+        return new MachineSpec(
+                own.name(),
+                own.address(),
+                own.server(),
+                own.agent(),
+                Stream.concat(own.names().stream(), found.apiNames().stream()).distinct().toList(),
+                own.settings(),
+                Stream.concat(own.agentArguments().stream(), added).toList());
+    }
+
+    private static String optionName(String argument) {
+        return argument.split("=", 2)[0];
+    }
+}

@@ -1,0 +1,135 @@
+package io.trireme.deploy.importing;
+
+import io.trireme.apiserver.registry.cache.StorageKeys;
+import io.trireme.apiserver.registry.object.SharedLease;
+import io.trireme.apiserver.registry.object.Trees;
+import io.trireme.apiserver.registry.service.ServiceClaims;
+import io.trireme.deploy.encryption.ImportCodec;
+import io.trireme.store.Bytes;
+import io.trireme.store.KeyValue;
+import io.trireme.store.LeaseId;
+import io.trireme.store.core.Lease;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+
+/** The conversion of etcd's entries into the store's, one at a time, and its tallies. */
+final class Conversion {
+    private static final long EVENT_TTL_SECONDS = Duration.ofHours(1).toSeconds();
+
+    final ClusterFacts facts = new ClusterFacts();
+    final SortedMap<String, Long> objects = new TreeMap<>();
+    final Omissions skipped = new Omissions();
+    final Omissions lost = new Omissions();
+
+    /** The resources other than Secrets that were encrypted. */
+    final Set<String> decrypted = new TreeSet<>();
+
+    private final ImportCodec codec;
+    private final Consumer<KeyValue> target;
+    private long events;
+
+    Conversion(ImportCodec codec, Consumer<KeyValue> target) {
+        this.codec = codec;
+        this.target = target;
+    }
+
+    void add(KeyValue entry) {
+        String key = entry.key().toUtf8();
+        if (OldControlPlane.isInternal(key)) {
+            facts.observeInternal(key, entry.value());
+            skipped.add("internal state of the old API servers", key);
+        } else if (!key.startsWith(StoredValues.PREFIX)) {
+            lost.add("another program's keys, outside " + StoredValues.PREFIX, key);
+        } else {
+            try {
+                add(entry, decode(entry));
+            } catch (UnreadableException e) {
+                lost.add(e.getMessage(), key);
+            }
+        }
+    }
+
+    private void add(KeyValue entry, ImportedObject object) {
+        facts.observe(object);
+        if (OldControlPlane.owns(object)) {
+            skipped.add("objects of the old control plane", entry.key().toUtf8());
+            return;
+        }
+        for (String field : object.unknownFields()) {
+            lost.add(field + " of " + object.type(), entry.key().toUtf8());
+        }
+        LeaseId lease = LeaseId.NONE;
+        switch (object.type()) {
+            case "nodes" -> OldControlPlane.releaseNode(object);
+            case "events" -> lease = new LeaseId(1 + events++ / SharedLease.OBJECTS_MAX);
+            case "services" ->
+                    ServiceClaims.of(object.tree())
+                            .forEach((key, owner) -> put(entry, key, owner, LeaseId.NONE));
+            default -> {}
+        }
+        if (ImportCodec.isEncrypted(entry.value()) && !object.type().equals("secrets")) {
+            decrypted.add(object.type());
+        }
+        Bytes key = StorageKeys.key(object.resource(), object.namespace(), object.name());
+        put(entry, key, codec.encrypt(key, Bytes.wrap(Trees.stored(object.tree()))), lease);
+        objects.merge(object.type(), 1L, Long::sum);
+    }
+
+    /** Keeps the revisions, so that each object keeps its resourceVersion. */
+    private void put(KeyValue old, Bytes key, Bytes value, LeaseId lease) {
+        target.accept(
+                new KeyValue(key, value, old.created(), old.modified(), old.version(), lease));
+    }
+
+    private ImportedObject decode(KeyValue entry) throws UnreadableException {
+        String key = entry.key().toUtf8();
+        if (!ImportCodec.isEncrypted(entry.value())) {
+            return StoredValues.decode(key, entry.value());
+        }
+        for (Bytes plain : codec.decrypt(entry.key(), entry.value())) {
+            try {
+                return StoredValues.decode(key, plain);
+            } catch (UnreadableException e) {
+                if (!e.getMessage().equals(StoredValues.DAMAGED)) {
+                    throw e;
+                }
+            }
+        }
+        throw undecryptable(entry.value());
+    }
+
+    private static UnreadableException undecryptable(Bytes value) {
+        // k8s:enc:PROVIDER:VERSION:NAME:
+        String[] prefix =
+                new String(
+                                value.array(),
+                                0,
+                                Math.min(200, value.sizeBytes()),
+                                StandardCharsets.UTF_8)
+                        .split(":", 6);
+        if (prefix.length < 6) {
+            return new UnreadableException(StoredValues.DAMAGED);
+        }
+        return new UnreadableException(
+                prefix[2].equals("kms")
+                        ? "encrypted by the KMS plugin %s; rewrite them with another provider first"
+                                .formatted(prefix[4])
+                        : "cannot be decrypted; pass the --encryption-provider-config that has the %s key %s"
+                                .formatted(prefix[2], prefix[4]));
+    }
+
+    /** The leases of the Events so far. Their time to live starts again. */
+    List<Lease> leases() {
+        return LongStream.rangeClosed(1, Math.ceilDiv(events, SharedLease.OBJECTS_MAX))
+                .mapToObj(id -> new Lease(new LeaseId(id), EVENT_TTL_SECONDS, EVENT_TTL_SECONDS, 0))
+                .toList();
+    }
+}

@@ -1,0 +1,234 @@
+package io.trireme.deploy.importing;
+
+import io.trireme.api.io.Durable;
+import io.trireme.api.pem.Pem;
+import io.trireme.deploy.backup.NewFile;
+import io.trireme.deploy.backup.SealedSecrets;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ConfigText;
+import io.trireme.deploy.encryption.ImportCodec;
+import io.trireme.deploy.pki.ClusterPki.ClientFiles;
+import io.trireme.deploy.pki.ImportedPki;
+import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.SharedSecrets;
+import io.trireme.store.ClusterVersion;
+import io.trireme.store.backup.BackupOrigin;
+import io.trireme.store.backup.BackupReader;
+import io.trireme.store.backup.BackupWriter;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** One import: it reads and checks the whole source, and only then writes the backup. */
+public final class Import implements AutoCloseable {
+    /** The backup's name in the target directory. Its secrets and recovery key lie beside it. */
+    public static final String BACKUP = "backup";
+
+    private final Path work;
+    private final Instant now;
+
+    /** The temporary files include the CAs' keys, so Ctrl-C must not leave them behind. */
+    private final Thread cleanup =
+            Thread.ofPlatform().name("import-cleanup").unstarted(this::deleteOnExit);
+
+    /**
+     * @param source a snapshot's file name, or the URL of an etcd member
+     * @param etcdClient the files for an https URL
+     * @param settings keys of server.yaml that replace the detected ones
+     */
+    public record Request(
+            String source,
+            ImportedPki pki,
+            ClientFiles etcdClient,
+            Optional<Path> providerConfig,
+            Map<String, String> settings) {}
+
+    /**
+     * @param parent gets a private directory for temporary files, which {@link #close} deletes
+     */
+    public Import(Path parent, Instant now) throws IOException {
+        this.work = Files.createTempDirectory(parent, ".trireme-import-");
+        this.now = now;
+        Runtime.getRuntime().addShutdownHook(cleanup);
+    }
+
+    /**
+     * @throws ConfigException if the source is wrong or damaged, or does not fit the certificates
+     */
+    public Converted read(Request request) throws IOException {
+        ImportedPki pki = request.pki();
+        Source source = Source.of(request.source(), request.etcdClient());
+        SharedSecrets secrets = pki.convert(work.resolve("pki"), now);
+        var codec = new ImportCodec(request.providerConfig(), secrets.encryptionKeys().getLast());
+        var entries = new SortedEntries(work, SortedEntries.RUN_BYTES);
+        var conversion = new Conversion(codec, entries::add);
+        Source.Read read;
+        try {
+            read = source.forEach(work, conversion::add);
+            entries.add(codec.keyring(read.revision()));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        if (conversion.objects.isEmpty()) {
+            throw new ConfigException(
+                    request.source()
+                            + " holds no readable Kubernetes object under /registry/"
+                            + conversion.lost.groups().stream()
+                                    .map(group -> ": " + group.reason())
+                                    .findFirst()
+                                    .orElse(""));
+        }
+        requireSameCluster(pki, conversion.facts.rootCa);
+        ImportedSettings settings =
+                SettingsPlan.plan(
+                        conversion.facts, pki.k3s(), pki.apiServerNames(), request.settings());
+        var state =
+                new BackupWriter.State(
+                        read.revision(),
+                        read.revision(),
+                        ClusterVersion.CURRENT,
+                        conversion.leases(),
+                        entries::forEach);
+        return new Converted(
+                report(pki, read, conversion, settings),
+                state,
+                new SealedSecrets(
+                        UUID.randomUUID().toString(),
+                        secrets.files(),
+                        validate(settings.server())));
+    }
+
+    private static void requireSameCluster(ImportedPki pki, String rootCa) throws IOException {
+        var ca = pki.serverCa().getPublicKey();
+        boolean same;
+        try {
+            same =
+                    rootCa.isEmpty()
+                            || Pem.certificates(rootCa.getBytes(StandardCharsets.UTF_8)).stream()
+                                    .anyMatch(trusted -> trusted.getPublicKey().equals(ca));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("the ConfigMap kube-root-ca.crt holds " + e.getMessage(), e);
+        }
+        if (!same) {
+            throw new ConfigException(
+                    pki.directory()
+                            + " belongs to another cluster: its CA is not in the ConfigMap kube-root-ca.crt");
+        }
+    }
+
+    /** Reads the settings as a server will, so that no restore fails on them. */
+    private SortedMap<String, String> validate(SortedMap<String, String> settings)
+            throws IOException {
+        var text =
+                new ConfigText(
+                        Path.of("the imported settings"),
+                        """
+                        name: import
+                        cluster-id: import
+                        data-dir: %s
+                        pki-dir: %s
+                        members: {import: "127.0.0.1:2380"}
+                        api-bind: 127.0.0.1:6443
+                        """
+                                .formatted(
+                                        ConfigText.scalar(work.resolve("store").toString()),
+                                        ConfigText.scalar(work.resolve("pki").toString())));
+        for (var setting : settings.entrySet()) {
+            String key = setting.getKey();
+            text = text.put(key, key + ": " + ConfigText.value(setting.getValue()));
+        }
+        var shared = text.load().backups().clusterSettings();
+        for (String key : settings.keySet()) {
+            if (!shared.containsKey(key)) {
+                throw new ConfigException(key + " belongs to one machine; set it in the restore");
+            }
+        }
+        return new TreeMap<>(shared);
+    }
+
+    private static ImportReport report(
+            ImportedPki pki, Source.Read read, Conversion conversion, ImportedSettings settings) {
+        var warnings = new ArrayList<>(settings.warnings());
+        read.caveat().ifPresent(warnings::add);
+        if (!conversion.decrypted.isEmpty()) {
+            warnings.add(
+                    String.join(", ", conversion.decrypted)
+                            + " were encrypted, and are in plaintext until the servers have an encryption-provider-config");
+        }
+        return new ImportReport(
+                pki.k3s() ? "k3s" : "kubeadm",
+                read.revision().value(),
+                conversion.objects,
+                settings,
+                conversion.skipped.groups(),
+                conversion.lost.groups(),
+                warnings);
+    }
+
+    /** A source that has been read. It is valid until the import is closed. */
+    public final class Converted {
+        private final ImportReport report;
+        private final BackupWriter.State state;
+        private final SealedSecrets secrets;
+
+        private Converted(ImportReport report, BackupWriter.State state, SealedSecrets secrets) {
+            this.report = report;
+            this.state = state;
+            this.secrets = secrets;
+        }
+
+        public ImportReport report() {
+            return report;
+        }
+
+        /**
+         * Creates the directory, whole or not at all.
+         *
+         * @param target on the file system of the temporary files
+         */
+        public void write(Path target) throws IOException {
+            Path result = work.resolve("result");
+            PrivateFolder.make(result);
+            Path backup = result.resolve(BACKUP);
+            var origin = new BackupOrigin(secrets.clusterId(), "import", now, true);
+            try (var file = NewFile.begin(backup)) {
+                file.write(out -> BackupWriter.write(state, origin, out));
+                var _ = BackupReader.verify(file.keep());
+            }
+            Path key = Files.move(RecoveryKey.file(work.resolve("pki")), RecoveryKey.file(result));
+            var _ = secrets.write(backup, RecoveryKey.read(key));
+            Files.move(result, target);
+            Durable.sync(target.toAbsolutePath().getParent());
+        }
+    }
+
+    /** Renames first, so that the import's thread cannot create another file meanwhile. */
+    private void deleteOnExit() {
+        try {
+            PrivateFolder.delete(Files.move(work, Path.of(work + "-interrupted")));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            Runtime.getRuntime().removeShutdownHook(cleanup);
+        } catch (IllegalStateException _) {
+            return; // The JVM is exiting, and the hook deletes the files.
+        }
+        PrivateFolder.delete(work);
+    }
+}
