@@ -76,7 +76,8 @@ final class K3sServer implements AutoCloseable {
 
     static byte[] protobuf(String yaml) {
         var object = (ObjectNode) YamlTrees.parse(yaml.getBytes(UTF_8)).value();
-        return ObjectMessage.require("io.k8s.api.core.v1." + object.path("kind").asString()).write(object);
+        return ObjectMessage.require("io.k8s.api.core.v1." + object.path("kind").asString())
+                .write(object);
     }
 
     /** Returns the new revision. */
