@@ -55,6 +55,11 @@ final class TcpForwarder implements AutoCloseable {
         try {
             var server = new Socket(target.getHost(), target.getPort());
             sockets.addAll(List.of(client, server));
+            if (listener.isClosed()) {
+                // It was accepted before a kill, and must not survive it.
+                closeConnections();
+                return;
+            }
             Thread.ofVirtual().start(() -> copy(client, server));
             Thread.ofVirtual().start(() -> copy(server, client));
         } catch (ConnectException _) {
