@@ -34,6 +34,7 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.console.ConsolePage;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.encryption.SecretsRoutes;
+import io.trireme.deploy.images.ImageSourcesRoute;
 import io.trireme.deploy.join.JoinRoutes;
 import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.loopback.LoopbackTransport;
@@ -205,8 +206,12 @@ public final class Server implements AutoCloseable {
                         scheduler,
                         resources.reader(),
                         resources.authorizer(),
-                        new SecretsRoutes(encryption)
-                                .before(new ArchiveRoutes(archive).before(status)));
+                        new ImageSourcesRoute(resources.reader())
+                                .before(
+                                        new SecretsRoutes(encryption)
+                                                .before(
+                                                        new ArchiveRoutes(archive)
+                                                                .before(status))));
         var system = new CompletableFuture<ApiClient>();
         var joins =
                 new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);
