@@ -27,7 +27,7 @@ final class AgentCommandTest {
                 "--cluster-dns=dns.example.org | must be the IP address of one host",
                 "--cluster-domain=Cluster_Local | cluster domain \"Cluster_Local\" is invalid",
                 "--resolv-conf=/no/such/file | must be a readable file",
-                "--disable=scheduler | must be kubelet, network, network-policy, proxy, load-balancer or dns",
+                "--disable=scheduler | must be kubelet, network, network-policy, proxy, load-balancer, dns or peer-liveness",
                 "--port=70000 | must be 1 to 65535"
             })
     void wrongOptionIsNamedBeforeAnyConnection(String options, String message) {

@@ -51,6 +51,16 @@ final class ArchitectureTest {
                             "java\\.(time|lang\\.(System|Thread|foreign)|util\\.(concurrent|random)).*");
 
     @ArchTest
+    static final ArchRule failureDetectorIsPure =
+            noClasses()
+                    .that()
+                    .haveNameMatching(".*\\.liveness\\.(FailureDetector|Ring)(\\$.*)?")
+                    .should()
+                    .dependOnClassesThat()
+                    .haveNameMatching(
+                            "java\\.(time|nio\\.channels|lang\\.(System|Thread)|util\\.(concurrent|random)).*");
+
+    @ArchTest
     static final ArchRule kubeletPlansArePure =
             noClasses()
                     .that()
@@ -86,7 +96,8 @@ final class ArchitectureTest {
     /** Only the agent knows all parts. The pod network is not listed: the proxy reads its types. */
     @ArchTest
     static final ArchRule partsAreIndependent =
-            slices().matching("io.trireme.node.(kubelet|policy|proxy|loadbalancer|dns|hollow)..")
+            slices().matching(
+                            "io.trireme.node.(kubelet|policy|proxy|loadbalancer|dns|liveness|hollow)..")
                     .should()
                     .notDependOnEachOther();
 }

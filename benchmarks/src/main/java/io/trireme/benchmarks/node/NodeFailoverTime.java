@@ -3,92 +3,142 @@ package io.trireme.benchmarks.node;
 import io.trireme.benchmarks.Machine;
 import io.trireme.benchmarks.Measurement;
 import io.trireme.benchmarks.load.Arguments;
-import io.trireme.chaos.cluster.Kubectl;
 import io.trireme.chaos.cluster.RunningCluster;
 import io.trireme.chaos.cluster.TriremeScript;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
- * The time from a node's death until a replacement of its pod responds through the Service, with
- * {@code node-failover: fast}. The exit code is 1 if the goal is missed.
+ * What a {@link PowerCut} costs an application, with each value of {@code node-failover}, and
+ * whether saturated cores pass for one. The exit code is 1 if a goal is missed.
  */
 public final class NodeFailoverTime {
-    private static final int GOAL_SECONDS = 15;
+    private static final String SUSPICIONS = "trireme_peer_liveness_suspicions_total ";
 
-    /** Ends at the first response of a pod that is not in $1. Requests to a dead node hang. */
-    private static final String AWAIT_NEW_POD =
-            """
-            rm -f /tmp/responses; touch /tmp/responses
-            until grep -qvE "$1" /tmp/responses; do
-              timeout 1 wget -qO- http://web >>/tmp/responses 2>/dev/null &
-              sleep 0.1
-            done""";
+    private enum Preset {
+        STANDARD,
+        FAST
+    }
 
-    private NodeFailoverTime() {}
+    private final Arguments given;
+    private final List<Measurement> results = new ArrayList<>();
+
+    private NodeFailoverTime(Arguments given) {
+        this.given = given;
+    }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        var given = Arguments.parse(arguments, Map.of("rounds", "3"));
-        int rounds = given.count("rounds");
+        String spinners = String.valueOf(4 * Runtime.getRuntime().availableProcessors());
+        var given =
+                Arguments.parse(
+                        arguments,
+                        Map.of(
+                                "rounds",
+                                "3",
+                                "minutes",
+                                "30",
+                                "spinners",
+                                spinners,
+                                "presets",
+                                Arguments.all(Preset.class)));
         System.out.println("Machine: " + Machine.describe());
-        var seconds = new ArrayList<Double>();
-        Path root = Files.createTempDirectory(given.folder(), "node-failover-");
+        var benchmark = new NodeFailoverTime(given);
+        for (Preset preset : given.some("presets", Preset.class)) {
+            benchmark.measure(preset);
+        }
+        System.out.println(Measurement.HEADER);
+        benchmark.results.forEach(result -> System.out.println(result.row()));
+        System.exit(benchmark.results.stream().allMatch(Measurement::met) ? 0 : 1);
+    }
+
+    private void measure(Preset preset) throws IOException, InterruptedException {
+        String name = preset.name().toLowerCase(Locale.ROOT);
+        int rounds = given.count("rounds");
+        int minutes = given.countOrNone("minutes");
+        int spinners = given.count("spinners");
         try (var cluster =
                 RunningCluster.up(
                         TriremeScript.require(),
-                        root,
+                        Files.createTempDirectory(given.folder(), "node-failover-"),
                         3,
                         3,
                         "containerd",
-                        "--set=node-failover=fast")) {
-            while (seconds.size() < rounds) {
-                seconds.add(round(cluster, "round-" + seconds.size()));
+                        "--set=node-failover=" + name)) {
+            if (preset == Preset.STANDARD && minutes > 0) {
+                saturate(cluster, minutes, spinners);
+            }
+            var requests = new ArrayList<Double>();
+            var slices = new ArrayList<Double>();
+            var replacements = new ArrayList<Double>();
+            for (int round = 1; round <= rounds; round++) {
+                var cut = PowerCut.cause(cluster, "round-" + round);
+                slices.add(cut.untilSlicesFollow());
+                requests.add(cut.untilRequestsSucceed());
+                if (preset == Preset.FAST) {
+                    replacements.add(cut.untilReplacementServes());
+                }
+                System.err.printf(
+                        "%s: requests %s, slices %s, replacements %s%n",
+                        name, requests, slices, replacements);
+                if (round < rounds) {
+                    cut.restorePower();
+                }
+            }
+            results.add(new Measurement("requests to a Service fail, " + name, "s", 3, requests));
+            results.add(new Measurement("EndpointSlices follow, " + name, "s", 5, slices));
+            if (preset == Preset.FAST) {
+                results.add(
+                        new Measurement(
+                                "a stateless replacement serves, fast", "s", 12, replacements));
             }
         }
-        var result =
-                new Measurement("a dead node's pod serves elsewhere", "s", GOAL_SECONDS, seconds);
-        System.out.println(Measurement.HEADER + "\n" + result.row());
-        System.exit(result.met() ? 0 : 1);
     }
 
-    private static double round(RunningCluster cluster, String namespace)
+    private void saturate(RunningCluster cluster, int minutes, int spinners)
             throws IOException, InterruptedException {
-        Kubectl kubectl = cluster.kubectl().inNamespace(namespace).withLimit(Duration.ofMinutes(2));
-        run(kubectl, "create namespace " + namespace);
-        run(kubectl, "wait --for=create serviceaccount/default");
-        kubectl.runWithInput(
-                        Files.readString(Path.of("deploy/examples/web.yaml")), "apply", "-f", "-")
-                .requireSuccess();
-        run(kubectl, "rollout status deployment/web");
-        run(kubectl, "wait --for=condition=Ready pod/client");
-        String pods = run(kubectl, "get pods -l app=web -o jsonpath={.items[*].metadata.name}");
-        String nodes = run(kubectl, "get pods -l app=web -o jsonpath={.items[*].spec.nodeName}");
-        String clientNode = run(kubectl, "get pod client -o jsonpath={.spec.nodeName}");
-        String victim =
-                Stream.of(nodes.split(" "))
-                        .filter(node -> !node.equals(clientNode))
-                        .findFirst()
-                        .orElseThrow();
-
-        long began = System.nanoTime();
-        cluster.kill(victim);
-        kubectl.run("exec", "client", "--", "sh", "-c", AWAIT_NEW_POD, "sh", pods.replace(' ', '|'))
-                .requireSuccess();
-        double seconds = (System.nanoTime() - began) / 1e9;
-
-        run(kubectl, "delete --wait=false namespace " + namespace);
-        cluster.restart();
-        return seconds;
+        double before = suspicions(cluster);
+        var threads = new ArrayList<Thread>();
+        for (int i = 0; i < spinners; i++) {
+            threads.add(Thread.ofPlatform().name("spinner").daemon().start(NodeFailoverTime::spin));
+        }
+        try {
+            Thread.sleep(Duration.ofMinutes(minutes));
+        } finally {
+            threads.forEach(Thread::interrupt);
+        }
+        String name = "nodes wrongly suspected in " + minutes + " min on saturated cores";
+        results.add(new Measurement(name, "nodes", 1, List.of(suspicions(cluster) - before)));
+        System.err.println(results.getLast().row());
     }
 
-    private static String run(Kubectl kubectl, String line)
+    private static void spin() {
+        while (!Thread.currentThread().isInterrupted()) {
+            Thread.onSpinWait();
+        }
+    }
+
+    private static double suspicions(RunningCluster cluster)
             throws IOException, InterruptedException {
-        return kubectl.run(line.split(" ")).requireSuccess().out().strip();
+        double sum = 0;
+        for (String node : List.of("node-1", "node-2", "node-3")) {
+            sum +=
+                    cluster.kubectl()
+                            .run("get", "--raw", "/api/v1/nodes/" + node + "/proxy/metrics")
+                            .requireSuccess()
+                            .out()
+                            .lines()
+                            .filter(line -> line.startsWith(SUSPICIONS))
+                            .mapToDouble(
+                                    line -> Double.parseDouble(line.substring(SUSPICIONS.length())))
+                            .findFirst()
+                            .orElseThrow();
+        }
+        return sum;
     }
 }

@@ -19,6 +19,7 @@ import io.trireme.controllers.loop.OwnerWrites;
 import io.trireme.controllers.loop.QueueLoop;
 import io.trireme.controllers.service.ServiceWakeups;
 import io.trireme.controllers.service.Services;
+import io.trireme.controllers.suspicion.SuspectedPods;
 
 import java.time.Duration;
 import java.util.Arrays;
@@ -44,14 +45,20 @@ public final class EndpointsLoop {
 
     private final ClusterCaches caches;
     private final OwnWrites<Endpoints> writes;
+    private final SuspectedPods suspected;
     private final LeaderTerm term;
     private final ResourceClient<Endpoints> endpoints;
     private final ResourceClient<Service> services;
     private final AlteredWrites altered = new AlteredWrites();
 
-    private EndpointsLoop(ClusterCaches caches, OwnWrites<Endpoints> writes, LeaderTerm term) {
+    private EndpointsLoop(
+            ClusterCaches caches,
+            OwnWrites<Endpoints> writes,
+            SuspectedPods suspected,
+            LeaderTerm term) {
         this.caches = caches;
         this.writes = writes;
+        this.suspected = suspected;
         this.term = term;
         this.endpoints = term.client().resource(Endpoints.class);
         this.services = term.client().resource(Service.class);
@@ -63,6 +70,7 @@ public final class EndpointsLoop {
         var writes = new OwnWrites<>(caches.endpoints());
         caches.services().addHandler(Handlers.each(one -> queue.add(ObjectKey.of(one))));
         ServiceWakeups.onPods(caches, key -> queue.addAfter(key, batch(caches, key)));
+        var suspected = SuspectedPods.watch(caches, key -> queue.addAfter(key, batch(caches, key)));
         caches.endpoints()
                 .addHandler(
                         Handlers.bothStates(
@@ -77,7 +85,7 @@ public final class EndpointsLoop {
                 COMPONENT,
                 workers,
                 queue,
-                term -> new EndpointsLoop(caches, writes, term)::reconcile);
+                term -> new EndpointsLoop(caches, writes, suspected, term)::reconcile);
     }
 
     private static Duration batch(ClusterCaches caches, ObjectKey key) {
@@ -108,10 +116,12 @@ public final class EndpointsLoop {
                     caches.pods().listNamespace(key.namespace()).stream()
                             .filter(pod -> Services.selects(service.get(), pod))
                             .toList();
-            Optional<Endpoints> wanted = EndpointsPlan.of(service.get(), pods, existing);
+            SuspectedPods.View view = suspected.view(service.get(), pods);
+            Optional<Endpoints> wanted = EndpointsPlan.of(service.get(), view.pods(), existing);
             if (wanted.isPresent()) {
                 write(key, wanted.get(), existing.isEmpty());
             }
+            return view.recheck();
         }
         return Optional.empty();
     }

@@ -18,6 +18,7 @@ import io.trireme.controllers.service.ManagedSlices;
 import io.trireme.controllers.service.ServiceWakeups;
 import io.trireme.controllers.service.Services;
 import io.trireme.controllers.service.SliceWriter;
+import io.trireme.controllers.suspicion.SuspectedPods;
 
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class EndpointSliceLoop {
 
     private final ClusterCaches caches;
     private final ManagedSlices managed;
+    private final SuspectedPods suspected;
     private final LeaderTerm term;
     private final SliceWriter slices;
     private final NodeView nodes;
@@ -46,9 +48,11 @@ public final class EndpointSliceLoop {
     /** What was told of pods that are left out, which is looked at again and again. */
     private final Map<ObjectKey, Notice> told = new ConcurrentHashMap<>();
 
-    private EndpointSliceLoop(ClusterCaches caches, ManagedSlices managed, LeaderTerm term) {
+    private EndpointSliceLoop(
+            ClusterCaches caches, ManagedSlices managed, SuspectedPods suspected, LeaderTerm term) {
         this.caches = caches;
         this.managed = managed;
+        this.suspected = suspected;
         this.term = term;
         this.slices = managed.writer(term);
         this.nodes =
@@ -71,6 +75,7 @@ public final class EndpointSliceLoop {
         var managed = new ManagedSlices(caches, EndpointSlicePlan.MANAGED_BY);
         caches.services().addHandler(Handlers.each(one -> queue.add(ObjectKey.of(one))));
         ServiceWakeups.onPods(caches, key -> queue.addAfter(key, POD_BATCH));
+        var suspected = SuspectedPods.watch(caches, key -> queue.addAfter(key, POD_BATCH));
         managed.onChange(queue::add);
         caches.nodes()
                 .addHandler(
@@ -87,7 +92,7 @@ public final class EndpointSliceLoop {
                 COMPONENT,
                 workers,
                 queue,
-                term -> new EndpointSliceLoop(caches, managed, term)::reconcile);
+                term -> new EndpointSliceLoop(caches, managed, suspected, term)::reconcile);
     }
 
     /** Zones have other shares now, on which the hints of these Services depend. */
@@ -115,12 +120,13 @@ public final class EndpointSliceLoop {
                 caches.pods().listNamespace(key.namespace()).stream()
                         .filter(pod -> Services.selects(service, pod))
                         .toList();
-        var plan = EndpointSlicePlan.of(service, pods, nodes, managed.of(key));
+        SuspectedPods.View view = suspected.view(service, pods);
+        var plan = EndpointSlicePlan.of(service, view.pods(), nodes, managed.of(key));
         slices.write(service, plan.changes());
         plan.notices().forEach(notice -> notice.tell(term.events(), service));
         if (plan.leftOut().isEmpty()) {
             told.remove(key);
-            return Optional.empty();
+            return view.recheck();
         }
         Notice leftOut = plan.leftOut().get();
         if (!leftOut.equals(told.put(key, leftOut))) {

@@ -26,6 +26,7 @@ import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.Handlers;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.QueueLoop;
+import io.trireme.controllers.suspicion.SuspectedNodes;
 import io.trireme.controllers.workload.NodeStates;
 
 import java.time.Duration;
@@ -52,6 +53,7 @@ public final class NodeLifecycleLoop {
 
     private final ClusterCaches caches;
     private final NodeLifecycleConfig config;
+    private final SuspectedNodes suspected;
     private final LeaderTerm term;
     private final ResourceClient<Node> nodes;
     private final ResourceClient<Pod> pods;
@@ -73,9 +75,14 @@ public final class NodeLifecycleLoop {
      */
     private final Map<String, Instant> restingUntil = new HashMap<>();
 
-    private NodeLifecycleLoop(ClusterCaches caches, NodeLifecycleConfig config, LeaderTerm term) {
+    private NodeLifecycleLoop(
+            ClusterCaches caches,
+            NodeLifecycleConfig config,
+            SuspectedNodes suspected,
+            LeaderTerm term) {
         this.caches = caches;
         this.config = config;
+        this.suspected = suspected;
         this.term = term;
         this.flow = config.fastGracePeriod().map(HeartbeatFlow::new);
         this.nodes = term.client().resource(Node.class);
@@ -89,6 +96,7 @@ public final class NodeLifecycleLoop {
         caches.nodes().addHandler(Handlers.each(node -> queue.add(node.getMetadata().getName())));
         caches.nodeLeases()
                 .addHandler(Handlers.each(lease -> queue.add(lease.getMetadata().getName())));
+        var suspected = SuspectedNodes.watch(caches, queue::add);
         return new QueueLoop<>(
                 NAME,
                 COMPONENT,
@@ -97,7 +105,7 @@ public final class NodeLifecycleLoop {
                 term -> {
                     // Every node needs its first look in this term, or its silence goes unnoticed.
                     caches.nodes().list().forEach(node -> queue.add(node.getMetadata().getName()));
-                    return new NodeLifecycleLoop(caches, config, term)::reconcile;
+                    return new NodeLifecycleLoop(caches, config, suspected, term)::reconcile;
                 });
     }
 
@@ -119,9 +127,7 @@ public final class NodeLifecycleLoop {
         Sign sign = sign(node, now);
         Instant silentAt = sign.seen().plus(grace);
         if (sign.fast()) {
-            silentAt =
-                    Collections.min(
-                            List.of(silentAt, flow.orElseThrow().silentAt(sign.seen(), now)));
+            silentAt = Collections.min(List.of(silentAt, fastSilentAt(name, sign, now)));
         }
         Optional<RuntimeException> failure = Optional.empty();
         if (!silentAt.isAfter(now)) {
@@ -138,6 +144,14 @@ public final class NodeLifecycleLoop {
         return silentAt.isAfter(now)
                 ? Optional.of(Duration.between(now, silentAt))
                 : Optional.empty();
+    }
+
+    private Instant fastSilentAt(String name, Sign sign, Instant now) {
+        HeartbeatFlow heartbeats = flow.orElseThrow();
+        return suspected
+                .findSilence(name)
+                .map(silence -> heartbeats.suspectSilentAt(sign.seen(), silence, now))
+                .orElseGet(() -> heartbeats.silentAt(sign.seen(), now));
     }
 
     private Sign sign(Node node, Instant now) {

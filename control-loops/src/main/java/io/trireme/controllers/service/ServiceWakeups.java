@@ -30,6 +30,11 @@ public final class ServiceWakeups {
                                 pod -> each(caches, pod, wake)));
     }
 
+    /** Calls for each Service that selects a pod on this node. */
+    public static void ofNode(ClusterCaches caches, String node, Consumer<ObjectKey> wake) {
+        caches.pods().byIndex(ClusterCaches.NODE, node).forEach(pod -> each(caches, pod, wake));
+    }
+
     private static void each(ClusterCaches caches, Pod pod, Consumer<ObjectKey> wake) {
         for (Service service : caches.services().listNamespace(pod.getMetadata().getNamespace())) {
             if (Services.selects(service, pod)) {

@@ -175,7 +175,7 @@ final class AgentOptions {
             split = ",",
             paramLabel = "PART",
             description =
-                    "parts not to run: kubelet, network, network-policy, proxy, load-balancer, dns")
+                    "parts not to run: kubelet, network, network-policy, proxy, load-balancer, dns, peer-liveness")
     private List<String> disabled = List.of();
 
     @Mixin private KubeletPolicyOptions policy;
@@ -334,7 +334,7 @@ final class AgentOptions {
                                 invalid(
                                         "--disable",
                                         name,
-                                        "kubelet, network, network-policy, proxy, load-balancer or dns"));
+                                        "kubelet, network, network-policy, proxy, load-balancer, dns or peer-liveness"));
     }
 
     static ConfigException invalid(String option, String value, String expected) {

@@ -27,6 +27,7 @@ import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
 import io.trireme.node.kubelet.wiring.Kubelet;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.SocketNamespace;
+import io.trireme.node.liveness.PeerLiveness;
 import io.trireme.node.loadbalancer.ServiceAnnouncer;
 import io.trireme.node.network.CniConfig;
 import io.trireme.node.network.NetworkGate;
@@ -53,9 +54,11 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -71,6 +74,8 @@ public final class Agent implements AutoCloseable {
     private final AgentConfig config;
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final List<HealthTracker> networkParts = new ArrayList<>();
+    private final List<Consumer<Set<String>>> suspectListeners = new ArrayList<>();
+    private Optional<ClusterDns> dnsServer = Optional.empty();
     private DataDirectory directory;
     private ClusterConnection cluster;
     private NodeContext node;
@@ -153,6 +158,7 @@ public final class Agent implements AutoCloseable {
             var proxy = add(ServiceProxy.open(node, config.proxyPorts()));
             proxy.watch(kernel);
             networkParts.add(proxy.health());
+            suspectListeners.add(proxy::avoidNodes);
             if (config.runs(AgentConfig.Part.LOAD_BALANCER)) {
                 add(ServiceAnnouncer.open(node, proxy::isForwarding)).watch(kernel);
             }
@@ -167,6 +173,11 @@ public final class Agent implements AutoCloseable {
                                     node));
             server.watch(kernel);
             networkParts.add(server.health());
+            suspectListeners.add(server::avoidNodes);
+            dnsServer = Optional.of(server);
+        }
+        if (config.runs(AgentConfig.Part.PEER_LIVENESS)) {
+            startPeerLiveness();
         }
         NetworkGate gate = startNetworkPolicy(clusterDns);
         if (config.runs(AgentConfig.Part.KUBELET)) {
@@ -179,6 +190,12 @@ public final class Agent implements AutoCloseable {
                 .addKeyValue("clusterDns", clusterDns.getHostAddress())
                 .addKeyValue("disabled", new TreeSet<>(config.disabled()))
                 .log("agent started");
+    }
+
+    private void startPeerLiveness() throws IOException {
+        Consumer<Set<String>> avoid = nodes -> suspectListeners.forEach(part -> part.accept(nodes));
+        var liveness = add(PeerLiveness.open(node, ClusterDns.PEER_PORT, avoid));
+        dnsServer.ifPresentOrElse(dns -> dns.onPeerDatagram(liveness::receive), liveness::listen);
     }
 
     private NetworkGate startNetworkPolicy(InetAddress clusterDns)

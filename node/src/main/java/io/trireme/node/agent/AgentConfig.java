@@ -43,7 +43,8 @@ public record AgentConfig(
         NETWORK_POLICY,
         PROXY,
         LOAD_BALANCER,
-        DNS
+        DNS,
+        PEER_LIVENESS
     }
 
     /**
@@ -114,6 +115,8 @@ public record AgentConfig(
                     case LOAD_BALANCER -> runs(Part.PROXY);
                     // Another CNI plugin brings its own enforcement.
                     case NETWORK_POLICY -> runs(Part.NETWORK);
+                    // The proxy and the DNS server are the parts that avoid a dead node.
+                    case PEER_LIVENESS -> runs(Part.PROXY) || runs(Part.DNS);
                     case KUBELET, NETWORK, PROXY, DNS -> true;
                 };
     }

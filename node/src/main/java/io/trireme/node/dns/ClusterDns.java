@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,8 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -34,6 +37,9 @@ import java.util.function.Predicate;
  * address and its nftables table in place, so that other nodes answer until it is back.
  */
 public final class ClusterDns implements AutoCloseable {
+    /** The port that is open between nodes, for UDP and TCP. */
+    public static final int PEER_PORT = Peers.PORT;
+
     private static final Logger log = LoggerFactory.getLogger(ClusterDns.class);
     private static final int PORT = 53;
     private static final Duration UPSTREAM_TIMEOUT = Duration.ofSeconds(2);
@@ -59,6 +65,7 @@ public final class ClusterDns implements AutoCloseable {
     private final Semaphore wakeUp = new Semaphore(0);
     private final HealthTracker health = new HealthTracker(FAILURE_TOLERANCE);
     private final Thread thread = Thread.ofVirtual().name("cluster-dns").unstarted(this::run);
+    private volatile BiConsumer<InetAddress, ByteBuffer> peerDatagrams = (_, _) -> {};
 
     // The thread owns the fields below.
     private final Map<Integer, DnsListener> listeners = new HashMap<>();
@@ -93,6 +100,18 @@ public final class ClusterDns implements AutoCloseable {
         FailoverRules.watch(kernel, config.address(), wakeUp::release);
     }
 
+    /** Leaves endpoints on these nodes out of headless Services, unless they are the last ones. */
+    public void avoidNodes(Set<String> nodeNames) {
+        directory.avoidNodes(nodeNames);
+        // One of them may be a failover node.
+        wakeUp.release();
+    }
+
+    /** Shares the UDP port for other nodes. The receiver must not block or keep the buffer. */
+    public void onPeerDatagram(BiConsumer<InetAddress, ByteBuffer> receiver) {
+        peerDatagrams = receiver;
+    }
+
     /** Whether cluster names are answered. Upstream servers and failover do not matter. */
     public HealthTracker health() {
         return health;
@@ -123,7 +142,7 @@ public final class ClusterDns implements AutoCloseable {
         }
         attempt("read the upstream servers", this::readUpstreams);
         attempt(LISTEN, () -> listen(config.address(), PORT, _ -> true));
-        attempt("listen for other nodes", () -> listen(nodeAddress, Peers.PORT, peers::isNode));
+        attempt("listen for other nodes", this::listenForPeers);
         attempt("set up failover to other nodes", this::applyFailover);
         findProblem()
                 .ifPresentOrElse(
@@ -185,6 +204,13 @@ public final class ClusterDns implements AutoCloseable {
                     servers.stream().map(server -> new InetSocketAddress(server, PORT)).toList());
             log.atInfo().addKeyValue("servers", text(servers)).log("upstream DNS servers read");
         }
+    }
+
+    private void listenForPeers() throws IOException {
+        listen(nodeAddress, Peers.PORT, peers::isNode);
+        listeners
+                .get(Peers.PORT)
+                .observeDatagrams((sender, bytes) -> peerDatagrams.accept(sender, bytes));
     }
 
     private void listen(InetAddress address, int port, Predicate<InetAddress> allowed)

@@ -28,8 +28,10 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /** A UDP and a TCP socket on one address. */
@@ -54,6 +56,7 @@ final class DnsListener implements AutoCloseable {
     private final ChannelGroup channels =
             new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     private final Map<InetAddress, Integer> connections = new HashMap<>();
+    private volatile BiConsumer<InetAddress, ByteBuffer> observer;
 
     private DnsListener(EventLoop loop, Responder responder, Predicate<InetAddress> allowed) {
         this.loop = loop;
@@ -81,6 +84,11 @@ final class DnsListener implements AutoCloseable {
             listener.close();
             throw e;
         }
+    }
+
+    /** Shows the datagrams of allowed clients to the observer too, on the event loop. */
+    void observeDatagrams(BiConsumer<InetAddress, ByteBuffer> datagrams) {
+        observer = datagrams;
     }
 
     private void keep(ChannelFuture bound, InetSocketAddress address) throws IOException {
@@ -147,6 +155,9 @@ final class DnsListener implements AutoCloseable {
         protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
             InetSocketAddress client = packet.sender();
             if (context.channel().isWritable() && allowed.test(client.getAddress())) {
+                if (observer != null) {
+                    observer.accept(client.getAddress(), packet.content().nioBuffer());
+                }
                 responder.respond(
                         packet.content(),
                         client.getAddress(),

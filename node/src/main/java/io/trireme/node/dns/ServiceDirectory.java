@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.SharedInformers;
+import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.IpPrefix;
 
 import java.net.InetAddress;
@@ -18,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The Services and their published endpoints, read from the informer caches for each query. */
@@ -49,6 +52,7 @@ final class ServiceDirectory {
 
     private final Informer<Service> services;
     private final Informer<EndpointSlice> slices;
+    private volatile Set<String> suspects = Set.of();
 
     ServiceDirectory(SharedInformers informers) {
         services = informers.informer(Service.class);
@@ -65,8 +69,13 @@ final class ServiceDirectory {
     }
 
     /** Returns a value that differs after every change. */
-    List<String> resourceVersions() {
-        return List.of(services.lastResourceVersion(), slices.lastResourceVersion());
+    List<Object> version() {
+        return List.of(services.lastResourceVersion(), slices.lastResourceVersion(), suspects);
+    }
+
+    /** Any thread may call it. */
+    void avoidNodes(Set<String> nodeNames) {
+        suspects = nodeNames;
     }
 
     Optional<Service> find(String namespace, String name) {
@@ -80,7 +89,7 @@ final class ServiceDirectory {
     /** Returns the cluster IPs of a Service, or the endpoints of a headless one. */
     List<Host> hosts(Service service) {
         if ("None".equals(service.getSpec().getClusterIP())) {
-            return endpoints(service);
+            return unsuspectedEndpoints(service);
         }
         var ports = new ArrayList<Port>();
         for (ServicePort port : service.getSpec().getPorts()) {
@@ -96,7 +105,34 @@ final class ServiceDirectory {
 
     /** Returns the ready endpoints. One that is in several slices appears once for each. */
     List<Host> endpoints(Service service) {
-        boolean all = requireNonNullElse(service.getSpec().getPublishNotReadyAddresses(), false);
+        return endpoints(service, _ -> true);
+    }
+
+    /** Leaves out the endpoints on suspected nodes, unless they are a family's last ones. */
+    private List<Host> unsuspectedEndpoints(Service service) {
+        Set<String> avoided = suspects;
+        List<Host> all = endpoints(service);
+        if (avoided.isEmpty() || publishesNotReady(service)) {
+            return all;
+        }
+        List<Host> others =
+                endpoints(
+                        service,
+                        one -> !avoided.contains(requireNonNullElse(one.getNodeName(), "")));
+        var families = others.stream().map(host -> IpFamily.of(host.address())).distinct().toList();
+        return Stream.concat(
+                        others.stream(),
+                        all.stream()
+                                .filter(host -> !families.contains(IpFamily.of(host.address()))))
+                .toList();
+    }
+
+    private static boolean publishesNotReady(Service service) {
+        return requireNonNullElse(service.getSpec().getPublishNotReadyAddresses(), false);
+    }
+
+    private List<Host> endpoints(Service service, Predicate<Endpoint> filter) {
+        boolean all = publishesNotReady(service);
         var hosts = new ArrayList<Host>();
         for (EndpointSlice slice : slices.byIndex(BY_SERVICE, ObjectKey.of(service).toString())) {
             List<Port> ports =
@@ -110,7 +146,7 @@ final class ServiceDirectory {
                                                     port.getPort()))
                             .toList();
             for (Endpoint endpoint : orEmpty(slice.getEndpoints())) {
-                if (all || isReady(endpoint)) {
+                if ((all || isReady(endpoint)) && filter.test(endpoint)) {
                     for (String text : endpoint.getAddresses()) {
                         String hostname =
                                 hasHostname(endpoint)

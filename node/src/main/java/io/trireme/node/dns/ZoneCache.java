@@ -10,8 +10,8 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * The zone's answers since the last change of a Service or EndpointSlice. Unlike a cache with a
- * time to live, it delays no change. When it is full it starts again empty.
+ * The zone's answers since the last change of a Service, an EndpointSlice or the suspected nodes.
+ * Unlike a cache with a time to live, it delays no change. When it is full it starts again empty.
  */
 final class ZoneCache {
     /** Counts answers and their records; about 2 MiB. */
@@ -21,7 +21,7 @@ final class ZoneCache {
     private final ServiceDirectory directory;
     private final RandomGenerator random;
     private final Map<Question, Answer> answers = new HashMap<>();
-    private List<String> versions = List.of();
+    private List<Object> versions = List.of();
     private long size;
 
     ZoneCache(ClusterDnsConfig config, ServiceDirectory directory, RandomGenerator seed) {
@@ -32,7 +32,7 @@ final class ZoneCache {
 
     /** Like {@link ClusterZone#lookUp}, but the records start at a random one. */
     Optional<Answer> lookUp(Question question) {
-        List<String> current = directory.resourceVersions();
+        List<Object> current = directory.version();
         if (size > SIZE_MAX || !current.equals(versions)) {
             answers.clear();
             versions = current;

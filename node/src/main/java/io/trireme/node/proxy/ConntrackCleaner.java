@@ -5,18 +5,21 @@ import io.trireme.node.linux.Commands;
 import io.trireme.node.linux.IpFamily;
 import io.trireme.node.linux.Links;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
  * The deletion of stale UDP conntrack entries. UDP has no close, so a client that keeps sending
  * would stay with a removed endpoint for ever. Reading a large conntrack table is slow, so this has
- * a thread of its own and does not delay rule updates.
+ * a thread of its own and does not delay rule updates. It also deletes the entries of TCP
+ * handshakes with a dead node.
  */
 final class ConntrackCleaner {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -24,6 +27,7 @@ final class ConntrackCleaner {
     private final Commands commands;
     private final ProxyMetrics metrics;
     private final Map<Frontend, List<Backend>> pending = new ConcurrentHashMap<>();
+    private final Set<InetAddress> lost = ConcurrentHashMap.newKeySet();
     private final Semaphore wakeUp = new Semaphore(0);
 
     /** Used by the cleaner's thread only. */
@@ -42,6 +46,16 @@ final class ConntrackCleaner {
         }
     }
 
+    /**
+     * Schedules the deletion of the TCP connections to these endpoints that are still in SYN_SENT.
+     * The client's next retransmission is then balanced again, and its connect call succeeds.
+     */
+    void redirectHandshakes(Set<InetAddress> endpoints) {
+        if (lost.addAll(endpoints)) {
+            wakeUp.release();
+        }
+    }
+
     /** The work of a {@link RestartingThread}. After a failure, the batch is tried again. */
     void run() throws InterruptedException {
         while (true) {
@@ -53,6 +67,7 @@ final class ConntrackCleaner {
                 }
             }
             batch.clear();
+            deleteHandshakes();
             wakeUp.acquire();
         }
     }
@@ -87,8 +102,36 @@ final class ConntrackCleaner {
         metrics.conntrackCleaned(family, start, deleted);
     }
 
+    /** A failure is not retried: the handshakes would have timed out by then. */
+    private void deleteHandshakes() throws InterruptedException {
+        Set<InetAddress> endpoints = Set.copyOf(lost);
+        lost.removeAll(endpoints);
+        for (IpFamily family : endpoints.stream().map(IpFamily::of).distinct().toList()) {
+            // One dump spares a scan of the table for each endpoint that has no handshake.
+            List<InetAddress> waitedFor =
+                    commands.run(
+                                    handshakes("--dump", "--family", "ipv" + family.version()),
+                                    "",
+                                    TIMEOUT)
+                            .lines()
+                            .flatMap(line -> UdpFlow.parse(line).stream())
+                            .map(flow -> flow.backend().address())
+                            .filter(endpoints::contains)
+                            .distinct()
+                            .toList();
+            for (InetAddress endpoint : waitedFor) {
+                long _ = delete(handshakes("--delete", "--reply-src", endpoint.getHostAddress()));
+            }
+        }
+    }
+
+    private static List<String> handshakes(String command, String option, String value) {
+        return List.of(
+                "conntrack", command, "--proto", "tcp", "--state", "SYN_SENT", option, value);
+    }
+
     private long delete(UdpFlow flow) throws InterruptedException {
-        var argv =
+        return delete(
                 List.of(
                         "conntrack",
                         "--delete",
@@ -101,7 +144,10 @@ final class ConntrackCleaner {
                         "--reply-src",
                         flow.backend().address().getHostAddress(),
                         "--reply-port-src",
-                        Integer.toString(flow.backend().port()));
+                        Integer.toString(flow.backend().port())));
+    }
+
+    private long delete(List<String> argv) throws InterruptedException {
         Commands.Result result = commands.execute(argv, "", TIMEOUT);
         // conntrack exits with 1 if the entries have expired since they were listed.
         if (result.exitCode() != 0 && !result.stderr().contains(" 0 flow entries")) {

@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -82,6 +83,14 @@ final class PortEndpoints {
             }
         }
         return new PortEndpoints(node, entries);
+    }
+
+    /** The endpoints on other nodes than these, or all if none of them could take the traffic. */
+    PortEndpoints avoiding(Set<String> nodes) {
+        List<Entry> others = entries.stream().filter(e -> !nodes.contains(e.node())).toList();
+        return others.stream().anyMatch(entry -> entry.ready() || entry.draining())
+                ? new PortEndpoints(node, others)
+                : this;
     }
 
     /** The backends for the traffic policy Cluster. */

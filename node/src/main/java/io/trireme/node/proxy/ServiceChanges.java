@@ -1,22 +1,28 @@
 package io.trireme.node.proxy;
 
+import com.google.common.collect.Sets;
+
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.node.NodeContext;
+import io.trireme.node.linux.IpPrefix;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,9 +53,20 @@ final class ServiceChanges {
     private final Set<ObjectKey> changed = ConcurrentHashMap.newKeySet();
     private final Map<ObjectKey, Instant> triggerTimes = new ConcurrentHashMap<>();
     private final Semaphore wakeUp = new Semaphore(0);
+    private volatile Set<String> suspects = Set.of();
 
-    /** The plans of some Services, and when the control plane saw the causes of their changes. */
-    record Batch(SortedMap<ObjectKey, ServicePlan> plans, List<Instant> triggerTimes) {}
+    /** The suspects that the plans avoid. Used by the proxy's thread only. */
+    private Set<String> avoided = Set.of();
+
+    /**
+     * The plans of some Services, and when the control plane saw the causes of their changes.
+     *
+     * @param lost the addresses of the endpoints on nodes that have just become suspects
+     */
+    record Batch(
+            SortedMap<ObjectKey, ServicePlan> plans,
+            List<Instant> triggerTimes,
+            Set<InetAddress> lost) {}
 
     ServiceChanges(NodeContext context) {
         nodeName = context.nodeName();
@@ -95,6 +112,12 @@ final class ServiceChanges {
         wakeUp.release();
     }
 
+    /** Any thread may call it. */
+    void avoidNodes(Set<String> nodeNames) {
+        suspects = nodeNames;
+        wake();
+    }
+
     /** Empty while the Node does not exist. */
     Optional<LocalNode> findLocalNode() {
         return nodes.find(ObjectKey.clusterScoped(nodeName)).map(LocalNode::of);
@@ -120,7 +143,8 @@ final class ServiceChanges {
     }
 
     Batch takeChanged(LocalNode node) {
-        var batch = new Batch(new TreeMap<>(), new ArrayList<>());
+        var batch = new Batch(new TreeMap<>(), new ArrayList<>(), new HashSet<>());
+        followSuspects(batch.lost());
         for (ObjectKey key : List.copyOf(changed)) {
             // The key is removed before the cache is read, so a later change is not missed.
             changed.remove(key);
@@ -128,6 +152,27 @@ final class ServiceChanges {
             batch.plans().put(key, plan(key, node));
         }
         return batch;
+    }
+
+    /** Marks the Services with an endpoint on a node that became a suspect or ceased to be one. */
+    private void followSuspects(Set<InetAddress> lost) {
+        Set<String> current = suspects;
+        Set<String> different = Sets.symmetricDifference(current, avoided).immutableCopy();
+        avoided = current;
+        if (different.isEmpty()) {
+            return;
+        }
+        for (EndpointSlice slice : slices.list()) {
+            for (Endpoint endpoint : PortEndpoints.orEmpty(slice.getEndpoints())) {
+                if (different.contains(endpoint.getNodeName())) {
+                    serviceOf(slice).ifPresent(changed::add);
+                    if (current.contains(endpoint.getNodeName())) {
+                        PortEndpoints.orEmpty(endpoint.getAddresses())
+                                .forEach(text -> IpPrefix.parseAddress(text).ifPresent(lost::add));
+                    }
+                }
+            }
+        }
     }
 
     private ServicePlan plan(ObjectKey key, LocalNode node) {
@@ -139,7 +184,8 @@ final class ServiceChanges {
                                             ServicePlan.of(
                                                     service,
                                                     slices.byIndex(BY_SERVICE, key.toString()),
-                                                    node))
+                                                    node,
+                                                    avoided))
                             .orElse(ServicePlan.NONE);
             if (!plan.problems().isEmpty()) {
                 log.atWarn()

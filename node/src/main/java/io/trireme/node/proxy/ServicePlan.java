@@ -48,6 +48,12 @@ record ServicePlan(
     record HealthCheck(int port, int localEndpoints) {}
 
     static ServicePlan of(Service service, List<EndpointSlice> slices, LocalNode node) {
+        return of(service, slices, node, Set.of());
+    }
+
+    /** The plan without the endpoints on suspected nodes, unless the Service wants them all. */
+    static ServicePlan of(
+            Service service, List<EndpointSlice> slices, LocalNode node, Set<String> suspects) {
         Map<String, String> labels =
                 requireNonNullElse(service.getMetadata().getLabels(), Map.of());
         ServiceSpec spec = service.getSpec();
@@ -58,7 +64,8 @@ record ServicePlan(
                 || spec.getClusterIP().equals("None")) {
             return NONE;
         }
-        return new Planner(service, slices, node).plan();
+        boolean all = requireNonNullElse(spec.getPublishNotReadyAddresses(), false);
+        return new Planner(service, slices, node, all ? Set.of() : suspects).plan();
     }
 
     static boolean isPort(Integer port) {
@@ -70,15 +77,17 @@ record ServicePlan(
         private final ServiceSpec spec;
         private final List<EndpointSlice> slices;
         private final LocalNode node;
+        private final Set<String> suspects;
         private final List<FrontendPlan> frontends = new ArrayList<>();
         private final Set<String> problems = new LinkedHashSet<>();
         private final Map<IpFamily, Set<InetAddress>> localReady = new EnumMap<>(IpFamily.class);
 
-        Planner(Service service, List<EndpointSlice> slices, LocalNode node) {
+        Planner(Service service, List<EndpointSlice> slices, LocalNode node, Set<String> suspects) {
             this.service = service;
             this.spec = service.getSpec();
             this.slices = slices;
             this.node = node;
+            this.suspects = suspects;
         }
 
         ServicePlan plan() {
@@ -107,7 +116,8 @@ record ServicePlan(
             String name = requireNonNullElse(servicePort.getName(), "");
             var selector =
                     new PortEndpoints.Selector(name, clusterIp.protocol(), clusterIp.family());
-            var endpoints = PortEndpoints.of(slices, selector, node, problems::add);
+            var endpoints =
+                    PortEndpoints.of(slices, selector, node, problems::add).avoiding(suspects);
             endpoints
                     .localReady()
                     .forEach(

@@ -22,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -123,6 +124,11 @@ public final class ServiceProxy implements AutoCloseable {
                     checkRequested.set(true);
                     changes.wake();
                 });
+    }
+
+    /** Sends no new traffic to endpoints on these nodes, unless they are a port's last ones. */
+    public void avoidNodes(Set<String> nodeNames) {
+        changes.avoidNodes(nodeNames);
     }
 
     /** Whether the rules can be written. A skipped Service is no failure. */
@@ -272,6 +278,7 @@ public final class ServiceProxy implements AutoCloseable {
             throws InterruptedException {
         batch.triggerTimes().forEach(metrics::programmed);
         conntrack.retainOnly(change.udpBackends());
+        conntrack.redirectHandshakes(batch.lost());
         healthChecks.update(batch.plans(), full);
         for (Ruleset.Conflict conflict : change.conflicts()) {
             log.atWarn()

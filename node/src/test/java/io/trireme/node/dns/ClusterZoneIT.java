@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
@@ -175,6 +176,27 @@ final class ClusterZoneIT {
         assertHas(
                 dns.dig("+noall +additional _sql._tcp.db.ns.svc.cluster.local SRV"),
                 "db-0.db.ns.svc.cluster.local.\\s+5\\s+IN\\s+A\\s+10.1.0.1");
+    }
+
+    @Test
+    void headlessServiceLeavesOutSuspectedNodesButNotItsLastAddresses()
+            throws InterruptedException {
+        dns.putService("spread", "`clusterIP`:`None`");
+        dns.addSlice(
+                "spread",
+                """
+            `endpoints`:[{`addresses`:[`10.2.0.1`],`nodeName`:`a`,`hostname`:`first`},
+            {`addresses`:[`fd02::1`],`nodeName`:`a`},{`addresses`:[`10.2.0.2`],`nodeName`:`b`}]""");
+        String name = "spread.ns.svc.cluster.local";
+        assertEquals("NOERROR; A 10.2.0.1; A 10.2.0.2", dns.summary(name + " A"));
+
+        dns.directory.avoidNodes(Set.of("a"));
+        assertEquals("NOERROR; A 10.2.0.2", dns.summary(name + " A"));
+        assertEquals("NOERROR; AAAA fd02::1", dns.summary(name + " AAAA"));
+        assertEquals("NOERROR; A 10.2.0.1", dns.summary("first." + name + " A"));
+
+        dns.directory.avoidNodes(Set.of("a", "b"));
+        assertEquals("NOERROR; A 10.2.0.1; A 10.2.0.2", dns.summary(name + " A"));
     }
 
     @Test

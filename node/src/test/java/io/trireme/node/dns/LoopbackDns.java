@@ -38,6 +38,7 @@ final class LoopbackDns implements AutoCloseable {
     static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
     final FakeNode node = new FakeNode();
+    final ServiceDirectory directory = new ServiceDirectory(node.context.informers());
     final Forwarder forwarder;
     final InetSocketAddress address;
 
@@ -51,9 +52,7 @@ final class LoopbackDns implements AutoCloseable {
                 new ClusterDnsConfig(InetAddress.ofLiteral("10.96.0.10"), domain, Optional.empty());
         var metrics = new DnsMetrics(node.context.metrics());
         forwarder = new Forwarder(new DnsClient(loop, upstreamTimeout), metrics);
-        var zone =
-                new ZoneCache(
-                        config, new ServiceDirectory(node.context.informers()), new Random(1));
+        var zone = new ZoneCache(config, directory, new Random(1));
         address = listen(loop, new Responder(new Resolver(zone, forwarder), metrics), 20);
     }
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 final class ServicePlanTest {
     private static final LocalNode NODE = new LocalNode("here", "east", List.of());
@@ -169,6 +170,38 @@ final class ServicePlanTest {
                         ready("10.0.0.3", "there"));
 
         assertEquals(Optional.of(new HealthCheck(30001, 1)), plan.healthCheck());
+    }
+
+    @Test
+    void suspectedNodeIsAvoidedUnlessItHasTheLastEndpoints() {
+        Endpoint suspected = ready("10.0.0.1", "lost");
+
+        assertEquals("[10.0.0.2:8080]", avoidingLost(suspected, ready("10.0.0.2", null)));
+        assertEquals("[10.0.0.2:8080]", avoidingLost(suspected, terminating("10.0.0.2", "here")));
+        assertEquals("[10.0.0.1:8080]", avoidingLost(suspected, notReady("10.0.0.2", "here")));
+        assertEquals("[10.0.0.1:8080]", avoidingLost(suspected));
+    }
+
+    @Test
+    void trafficLeavesTheZoneIfItsEndpointsAreSuspected() {
+        Endpoint near = inZone("10.0.0.1", "east").edit().withNodeName("lost").build();
+
+        assertEquals("[10.0.0.2:8080]", avoidingLost(near, inZone("10.0.0.2", "west")));
+    }
+
+    @Test
+    void serviceThatPublishesNotReadyAddressesKeepsSuspectedOnes() {
+        web.getSpec().setPublishNotReadyAddresses(true);
+
+        assertEquals(
+                "[10.0.0.1:8080, 10.0.0.2:8080]",
+                avoidingLost(ready("10.0.0.1", "lost"), ready("10.0.0.2", "here")));
+    }
+
+    private String avoidingLost(Endpoint... endpoints) {
+        var plan =
+                ServicePlan.of(web, List.of(slice("web", "IPv4", endpoints)), NODE, Set.of("lost"));
+        return describe(plan.frontends().getFirst().target());
     }
 
     private static ServicePlan plan(Service service, Endpoint... endpoints) {

@@ -365,6 +365,62 @@ final class ServiceProxyIT {
     }
 
     @Test
+    void everyKindOfTrafficLeavesASuspectedNodeAndReturns() throws Exception {
+        Endpoint lost = ready(far.ipv4(), "node3");
+        cluster.routeToNode("203.0.113.71", node1);
+        create(loadBalancer("spread", "10.96.7.1", 30071, "203.0.113.71"), lost);
+        create(sticky("tied", "10.96.7.2", 3600), lost);
+        create(service("alone", "10.96.7.3"), lost);
+        DatagramSocket flow = client.udpFlow("10.96.7.1", 80);
+        assertEquals("far", exchange(flow, LONG).server());
+        assertEquals("far", client.tcp("10.96.7.2", 80).server());
+        setEndpoints("spread", lost, ready(near.ipv4(), "node1"));
+        setEndpoints("tied", lost, ready(near.ipv4(), "node1"));
+
+        ServiceProxy proxy = proxies.getFirst().proxy();
+        proxy.avoidNodes(Set.of("node3"));
+        try {
+            eventually().until(() -> exchange(flow, SHORT).server().equals("near"));
+            assertEquals(Set.of("near"), servers(client, "10.96.7.1"));
+            assertEquals(Set.of("near"), servers(client, "10.96.7.2"));
+            assertEquals(Set.of("near"), servers(outside, "203.0.113.71"));
+            for (int i = 0; i < 40; i++) {
+                assertEquals("near", outside.tcp(node1.ipv4(), 30071).server());
+            }
+            assertEquals(Set.of("far"), servers(client, "10.96.7.3"));
+        } finally {
+            proxy.avoidNodes(Set.of());
+        }
+        eventually().until(() -> servers(client, "10.96.7.1"), Set.of("far", "near")::equals);
+    }
+
+    @Test
+    void handshakeWithASuspectedNodeCompletesWithAnotherEndpoint() throws Exception {
+        TestHost mute = cluster.pod("mute", node3);
+        mute.namespace()
+                .run(
+                        "nft",
+                        "table ip mute { chain in { type filter hook input priority 0; drop; }; }");
+        create(service("hanging", "10.96.7.4"), ready(mute.ipv4(), "node3"));
+        var request = new FutureTask<>(() -> client.tcp("10.96.7.4", 80).server());
+        Thread.ofPlatform().name("request").start(request);
+        eventually()
+                .until(
+                        () ->
+                                node1.namespace()
+                                        .run("conntrack", "--dump")
+                                        .contains("dst=10.96.7.4 "));
+        setEndpoints("hanging", ready(mute.ipv4(), "node3"), ready(near.ipv4(), "node1"));
+
+        proxies.getFirst().proxy().avoidNodes(Set.of("node3"));
+        try {
+            assertEquals("near", request.get());
+        } finally {
+            proxies.getFirst().proxy().avoidNodes(Set.of());
+        }
+    }
+
+    @Test
     void affinityExpires() throws Exception {
         create(sticky("brief", "10.96.1.13", 1), ready(far.ipv4(), "node3"));
         assertEquals("far", near.tcp("10.96.1.13", 80).server());
