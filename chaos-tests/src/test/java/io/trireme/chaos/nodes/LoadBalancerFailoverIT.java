@@ -20,7 +20,7 @@ final class LoadBalancerFailoverIT {
             RealNodes nodes, TestNamespace namespace) throws Exception {
         RunningCluster cluster = nodes.cluster();
         namespace.createExample();
-        // With the policy Cluster, a dead node's pod gets connections until the node is NotReady.
+        // With the policy Cluster, a dead node's pod gets connections until the node is suspected.
         namespace.kubectl(
                 "patch",
                 "service/web",
