@@ -98,6 +98,17 @@ final class SuspectedNodeEndpointsTest {
         }
     }
 
+    @Test
+    void podOfADeletedNodeStandsInForNoEndpoint() throws InterruptedException {
+        addPod("single", "deleted");
+        report("a", "x");
+        report("b", "x");
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
+            awaitReady("web", "a");
+            eventually(() -> assertEquals(List.of("x"), readyInSlices("single")));
+        }
+    }
+
     private void addPod(String app, String node) {
         Pod pod = podOn(node, app + "-" + node, 300);
         String address = "10.244.0." + ++pods;

@@ -46,7 +46,8 @@ final class NodeLossIT {
     void trafficLeavesAnUnpluggedNodeButNotAStoppedAgent() throws Exception {
         createServices();
         for (String node : RealNodes.NAMES) {
-            await().until(
+            await().ignoreExceptions()
+                    .until(
                             () ->
                                     metric(node, "unknown_nodes") + metric(node, "suspected_nodes")
                                             == 0);

@@ -13,6 +13,7 @@ import io.trireme.controllers.suspicion.SuspicionState.Status;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,12 +22,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** A Service's pods as its endpoints show them: not ready while their node is unreachable. */
 public final class SuspectedPods {
     /** Reports and heartbeats expire without an event. */
     private static final Duration RECHECK = Duration.ofSeconds(3);
 
+    /** A node counts as returning for this long after its suspicion. */
     private static final Duration RETURN_WINDOW = Duration.ofSeconds(30);
 
     /**
@@ -35,16 +38,19 @@ public final class SuspectedPods {
      */
     public record View(List<Pod> pods, Optional<Duration> recheck) {}
 
+    private final ClusterCaches caches;
     private final SuspectedNodes nodes;
     private final Map<String, Instant> lastSuspected = new ConcurrentHashMap<>();
 
-    private SuspectedPods(SuspectedNodes nodes) {
+    private SuspectedPods(ClusterCaches caches, SuspectedNodes nodes) {
+        this.caches = caches;
         this.nodes = nodes;
     }
 
     /** From now on wakes the Services with pods on a node whose status changes. */
     public static SuspectedPods watch(ClusterCaches caches, Consumer<ObjectKey> wake) {
         return new SuspectedPods(
+                caches,
                 SuspectedNodes.watch(caches, node -> ServiceWakeups.ofNode(caches, node, wake)));
     }
 
@@ -63,32 +69,39 @@ public final class SuspectedPods {
         if (lastSuspected.isEmpty() || Services.publishesNotReady(service)) {
             return new View(pods, Optional.empty());
         }
+        Predicate<Pod> unreachable =
+                pod -> suspected.get(PodStates.node(pod)) == Status.UNREACHABLE;
+        return new View(
+                withoutUnreachable(service, pods, unreachable),
+                Optional.of(RECHECK).filter(_ -> !suspected.isEmpty()));
+    }
+
+    /** A pod stays ready unless a reachable one can stand in for it. */
+    private List<Pod> withoutUnreachable(
+            Service service, List<Pod> pods, Predicate<Pod> unreachable) {
         Set<List<Object>> offeredElsewhere = new HashSet<>();
         for (Pod pod : pods) {
-            if (suspected.get(PodStates.node(pod)) != Status.UNREACHABLE && isServing(pod)) {
+            if (!unreachable.test(pod) && isServing(pod)) {
                 offeredElsewhere.add(offer(service, pod));
             }
         }
-        List<Pod> shown =
-                pods.stream()
-                        .map(
-                                pod -> {
-                                    String node = PodStates.node(pod);
-                                    if (!lastSuspected.containsKey(node) || !PodStates.ready(pod)) {
-                                        return pod;
-                                    }
-                                    return withReadiness(
-                                            pod,
-                                            suspected.get(node) != Status.UNREACHABLE
-                                                    || !offeredElsewhere.contains(
-                                                            offer(service, pod)));
-                                })
-                        .toList();
-        return new View(shown, Optional.of(RECHECK).filter(_ -> !suspected.isEmpty()));
+        var shown = new ArrayList<Pod>();
+        for (Pod pod : pods) {
+            boolean leaves =
+                    unreachable.test(pod) && offeredElsewhere.contains(offer(service, pod));
+            boolean affected =
+                    PodStates.ready(pod) && lastSuspected.containsKey(PodStates.node(pod));
+            shown.add(affected ? withReadiness(pod, !leaves) : pod);
+        }
+        return shown;
     }
 
-    private static boolean isServing(Pod pod) {
-        return PodStates.ready(pod) && !PodStates.terminating(pod) && !PodStates.finished(pod);
+    /** EndpointSlices leave out a pod whose Node is gone. */
+    private boolean isServing(Pod pod) {
+        return caches.nodes().find(ObjectKey.clusterScoped(PodStates.node(pod))).isPresent()
+                && PodStates.ready(pod)
+                && !PodStates.terminating(pod)
+                && !PodStates.finished(pod);
     }
 
     /** Pods stand in for each other only if they have the same ports and address families. */

@@ -141,6 +141,11 @@ final class FailureDetector {
         heard = true;
     }
 
+    /** Records that this node could not send all probes of a tick, which is no peer's fault. */
+    void probesFailed(long now) {
+        graceUntil = now + RECONNECT_GRACE_MILLIS;
+    }
+
     /** Schedules a probe of a node that another one misses. */
     void hint(String sender, String name) {
         int at = ring.position(name);

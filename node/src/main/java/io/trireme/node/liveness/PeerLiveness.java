@@ -139,8 +139,13 @@ public final class PeerLiveness implements AutoCloseable {
             controlPlane.request();
         }
         prober.expire();
-        for (Peer peer : tick.probes()) {
-            prober.probe(peer);
+        try {
+            for (Peer peer : tick.probes()) {
+                prober.probe(peer);
+            }
+        } catch (IOException e) {
+            detector.probesFailed(nowMillis());
+            throw e;
         }
         metrics.probes.inc(tick.probes().size());
         // Taken after the probes, so that they get their full time also on a starved agent.

@@ -61,6 +61,19 @@ final class FailureDetectorTest {
         assertEquals(1, detector.unknownPeers());
     }
 
+    @Test
+    void probesThatCouldNotBeSentAreNoMisses() {
+        detector.update(new Ring(List.of(peer(0), peer(1), peer(2))));
+        pass(2_000);
+
+        for (int second = 0; second < 10; second++) {
+            detector.probesFailed(now);
+            pass(1_000, peer(2));
+        }
+
+        assertEquals(Set.of(), detector.suspects());
+    }
+
     private void suspectNode2() {
         detector.update(new Ring(List.of(peer(0), peer(1), peer(2))));
         pass(2_000);
