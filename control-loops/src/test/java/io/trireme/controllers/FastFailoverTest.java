@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.trireme.api.names.SuspicionReport;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ObjectKey;
@@ -65,7 +66,7 @@ final class FastFailoverTest {
                         1,
                         Optional.of(Duration.ofSeconds(8)));
         var term = new LeaderTerm(client, EventRecorder.NONE, () -> now, () -> now);
-        nodes = new ManualLoop<>(NodeLifecycleLoop.of(caches, config, 1, metrics), term);
+        nodes = new ManualLoop<>(NodeLifecycleLoop.of(caches, config, 1, metrics, () -> now), term);
         evictions = new ManualLoop<>(TaintEvictionLoop.of(caches, 1, metrics), term);
         informers.start();
         pass(3, "a", "b", "c");
@@ -91,6 +92,41 @@ final class FastFailoverTest {
         assertEquals("ready", pass(8, "b", "c"));
         assertEquals("unready", pass(0.25, "b", "c"));
         assertEquals("evicted", pass(2, "b", "c"));
+    }
+
+    @Test
+    void nodeThatItsPeersReportIsEvictedNoSooner() throws InterruptedException {
+        reportNodeA();
+
+        assertEquals("ready", pass(7.75, "b", "c"));
+        assertEquals("unready", pass(0.25, "b", "c"));
+    }
+
+    @Test
+    void nodeThatItsPeersReportGetsOnly4SecondsAfterAnOutage() throws InterruptedException {
+        assertEquals("ready", pass(3.75));
+        reportNodeA();
+
+        assertEquals("ready", pass(4, "b", "c"));
+        assertEquals("unready", pass(0.5, "b", "c"));
+        assertEquals("evicted", pass(2, "b", "c"));
+    }
+
+    /** The handlers have seen the first reports once the cache shows their renewals. */
+    private void reportNodeA() throws InterruptedException {
+        for (String renewed : List.of("first", "second")) {
+            var report = new SuspicionReport(List.of("a"), renewed);
+            for (String reporter : List.of("b", "c")) {
+                Node _ =
+                        client.resource(Node.class)
+                                .patch(
+                                        ObjectKey.clusterScoped(reporter),
+                                        PatchType.MERGE,
+                                        Map.of("metadata", Map.of("annotations", report.patch())));
+            }
+        }
+        awaitCaches();
+        nodes.wake("a");
     }
 
     /** The given nodes renew their Leases at each full second. Returns the pod's state. */

@@ -31,6 +31,7 @@ import io.trireme.controllers.workload.NodeStates;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -92,11 +93,21 @@ public final class NodeLifecycleLoop {
     /** The controller, watching from now on. */
     public static ControlLoop of(
             ClusterCaches caches, NodeLifecycleConfig config, int workers, MetricRegistry metrics) {
+        return of(caches, config, workers, metrics, SuspectedNodes.MONOTONIC);
+    }
+
+    /** The same, with the clock that times heartbeats on standby too. */
+    public static ControlLoop of(
+            ClusterCaches caches,
+            NodeLifecycleConfig config,
+            int workers,
+            MetricRegistry metrics,
+            InstantSource monotonic) {
         WorkQueue<String> queue = QueueLoop.queue(NAME, metrics);
         caches.nodes().addHandler(Handlers.each(node -> queue.add(node.getMetadata().getName())));
         caches.nodeLeases()
                 .addHandler(Handlers.each(lease -> queue.add(lease.getMetadata().getName())));
-        var suspected = SuspectedNodes.watch(caches, queue::add);
+        var suspected = SuspectedNodes.watch(caches, monotonic, queue::add);
         return new QueueLoop<>(
                 NAME,
                 COMPONENT,
@@ -148,10 +159,12 @@ public final class NodeLifecycleLoop {
 
     private Instant fastSilentAt(String name, Sign sign, Instant now) {
         HeartbeatFlow heartbeats = flow.orElseThrow();
+        Instant usual = heartbeats.silentAt(sign.seen(), now);
         return suspected
                 .findSilence(name)
                 .map(silence -> heartbeats.suspectSilentAt(sign.seen(), silence, now))
-                .orElseGet(() -> heartbeats.silentAt(sign.seen(), now));
+                .filter(usual::isAfter)
+                .orElse(usual);
     }
 
     private Sign sign(Node node, Instant now) {

@@ -13,6 +13,7 @@ import io.trireme.controllers.suspicion.SuspicionState.Status;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -22,12 +23,17 @@ import java.util.function.Consumer;
 
 /** A {@link SuspicionState} that follows the caches. Any thread may call it. */
 public final class SuspectedNodes {
+    /** The monotonic clock. Its instants are only compared with each other. */
+    public static final InstantSource MONOTONIC = () -> Instant.EPOCH.plusNanos(System.nanoTime());
+
     private static final int LEASE_SECONDS_DEFAULT = 40;
 
     private final SuspicionState state = new SuspicionState();
+    private final InstantSource clock;
     private final Consumer<String> changed;
 
-    private SuspectedNodes(Consumer<String> changed) {
+    private SuspectedNodes(InstantSource clock, Consumer<String> changed) {
+        this.clock = clock;
         this.changed = changed;
     }
 
@@ -36,8 +42,9 @@ public final class SuspectedNodes {
      *
      * @param changed gets a node whose status a write has changed. Expiry calls nothing
      */
-    public static SuspectedNodes watch(ClusterCaches caches, Consumer<String> changed) {
-        var suspected = new SuspectedNodes(changed);
+    public static SuspectedNodes watch(
+            ClusterCaches caches, InstantSource clock, Consumer<String> changed) {
+        var suspected = new SuspectedNodes(clock, changed);
         Consumer<Node> written =
                 node ->
                         suspected.report(
@@ -61,14 +68,14 @@ public final class SuspectedNodes {
 
     /** The time since the last heartbeat of a node that its peers agree is unreachable. */
     public synchronized Optional<Duration> findSilence(String node) {
-        Instant now = now();
+        Instant now = clock.instant();
         return state.findLastHeartbeat(node)
                 .filter(_ -> state.status(node, now) == Status.UNREACHABLE)
                 .map(last -> Duration.between(last, now));
     }
 
     synchronized Status status(String node) {
-        return state.status(node, now());
+        return state.status(node, clock.instant());
     }
 
     private void report(Node node, SuspicionReport report) {
@@ -98,7 +105,7 @@ public final class SuspectedNodes {
     private void apply(Collection<String> affected, Consumer<Instant> change) {
         var different = new ArrayList<String>();
         synchronized (this) {
-            Instant now = now();
+            Instant now = clock.instant();
             var before = affected.stream().map(node -> state.status(node, now)).toList().iterator();
             change.accept(now);
             for (String node : affected) {
@@ -114,10 +121,5 @@ public final class SuspectedNodes {
         return Optional.ofNullable(object.getMetadata().getResourceVersion())
                 .map(Longs::tryParse)
                 .orElse(0L);
-    }
-
-    /** The monotonic clock. Its instants are only compared with each other. */
-    static Instant now() {
-        return Instant.EPOCH.plusNanos(System.nanoTime());
     }
 }

@@ -51,12 +51,15 @@ public final class SuspectedPods {
     public static SuspectedPods watch(ClusterCaches caches, Consumer<ObjectKey> wake) {
         return new SuspectedPods(
                 caches,
-                SuspectedNodes.watch(caches, node -> ServiceWakeups.ofNode(caches, node, wake)));
+                SuspectedNodes.watch(
+                        caches,
+                        SuspectedNodes.MONOTONIC,
+                        node -> ServiceWakeups.ofNode(caches, node, wake)));
     }
 
     /** A Service that publishes addresses that are not ready wants them all, and gets them. */
     public View view(Service service, List<Pod> pods) {
-        Instant now = SuspectedNodes.now();
+        Instant now = SuspectedNodes.MONOTONIC.instant();
         lastSuspected.values().removeIf(last -> last.plus(RETURN_WINDOW).isBefore(now));
         var suspected = new HashMap<String, Status>();
         for (Pod pod : pods) {
