@@ -45,10 +45,16 @@ need_add_on_programs() {
       fail "kube-apiserver or kube-controller-manager is missing; put both on the PATH, or install micromamba"
     micromamba create -q -y -p "$PWD/target/tools/kubernetes" -c conda-forge kubernetes-server
   fi
-  PATH=$PATH:$PWD/target/tools/traefik/bin
-  if command -v traefik >/dev/null; then return 0; fi
-  command -v micromamba >/dev/null || fail "traefik is missing; put it on the PATH, or install micromamba"
-  micromamba create -q -y -p "$PWD/target/tools/traefik" -c conda-forge traefik
+  need_from_conda_forge traefik traefik
+  need_from_conda_forge minio minio-server
+}
+
+# need_from_conda_forge PROGRAM PACKAGE
+need_from_conda_forge() {
+  PATH=$PATH:$PWD/target/tools/$1/bin
+  if command -v "$1" >/dev/null; then return 0; fi
+  command -v micromamba >/dev/null || fail "$1 is missing; put it on the PATH, or install micromamba"
+  micromamba create -q -y -p "$PWD/target/tools/$1" -c conda-forge "$2"
 }
 
 lint() {
