@@ -68,7 +68,7 @@ public final class EmbeddedControlPlane implements AutoCloseable {
         Path folder = Files.createTempDirectory("trireme-");
         try {
             var cluster = LocalCluster.forThisProcess(folder, 1);
-            var all = new ArrayList<>(List.of("--backup-interval=0"));
+            var all = new ArrayList<>(List.of("--backup-interval=0", "--archive-retention=0"));
             all.addAll(settings);
             // There is no balancer, so the server itself listens where the kubeconfig leads.
             all.add("--api-bind=" + cluster.layout().balancer());
