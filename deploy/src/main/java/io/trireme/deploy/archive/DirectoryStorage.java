@@ -12,6 +12,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** A directory. Its parent is never created: that may be a network disk that is not mounted. */
 record DirectoryStorage(Path directory) implements Storage {
@@ -20,11 +24,10 @@ record DirectoryStorage(Path directory) implements Storage {
 
     @Override
     public void list(String after, Visitor visitor) throws IOException {
-        for (Path path : paths()) {
-            String name = path.getFileName().toString();
-            if (name.compareTo(after) > 0
-                    && Files.isRegularFile(path)
-                    && !visitor.visit(name, path.toFile().length())) {
+        Queue<String> names = names(name -> name.compareTo(after) > 0);
+        for (String name = names.poll(); name != null; name = names.poll()) {
+            Path path = directory.resolve(name);
+            if (Files.isRegularFile(path) && !visitor.visit(name, path.toFile().length())) {
                 return;
             }
         }
@@ -32,19 +35,19 @@ record DirectoryStorage(Path directory) implements Storage {
 
     @Override
     public List<String> directories() throws IOException {
-        return paths().stream()
-                .filter(Files::isDirectory)
-                .map(path -> path.getFileName().toString())
-                .toList();
+        return names(name -> Files.isDirectory(directory.resolve(name))).stream().sorted().toList();
     }
 
-    private List<Path> paths() throws IOException {
+    /** A busy week has 400,000 files, whose whole paths would not fit into a command's heap. */
+    private Queue<String> names(Predicate<String> wanted) throws IOException {
         if (Files.notExists(directory)) {
             requireParent();
-            return List.of();
+            return new PriorityQueue<>();
         }
         try (var paths = Files.list(directory)) {
-            return paths.sorted().toList();
+            return paths.map(path -> path.getFileName().toString())
+                    .filter(wanted)
+                    .collect(Collectors.toCollection(PriorityQueue::new));
         }
     }
 
@@ -80,7 +83,8 @@ record DirectoryStorage(Path directory) implements Storage {
     /** Deletes what a killed uploader left. */
     private static void deleteAbandoned(Path unfinished) throws IOException {
         long oldest = System.currentTimeMillis() - UNFINISHED_AGE.toMillis();
-        for (Path path : new DirectoryStorage(unfinished).paths()) {
+        for (String name : new DirectoryStorage(unfinished).names(_ -> true)) {
+            Path path = unfinished.resolve(name);
             if (path.toFile().lastModified() < oldest) {
                 Files.deleteIfExists(path);
             }
