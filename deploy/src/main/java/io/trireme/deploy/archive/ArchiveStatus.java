@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -99,10 +100,20 @@ public record ArchiveStatus(
         }
     }
 
-    /** Whether this server has nothing left to do for a purge. */
-    public boolean hasPurged(long revision) {
-        return !off.isEmpty()
-                || (purged >= revision
-                        && offSite.filter(own -> own.uploader && own.purged < revision).isEmpty());
+    /** The servers that have yet to finish a purge, and "off site" until an uploader has. */
+    public static List<String> pendingPurge(Map<String, ArchiveStatus> servers, long revision) {
+        var pending = new ArrayList<String>();
+        servers.forEach(
+                (name, own) -> {
+                    if (own.off.isEmpty() && own.purged < revision) {
+                        pending.add(name);
+                    }
+                });
+        List<OffSite> offSite =
+                servers.values().stream().flatMap(own -> own.offSite.stream()).toList();
+        if (!offSite.isEmpty() && offSite.stream().allMatch(own -> own.purged < revision)) {
+            pending.add("off site");
+        }
+        return pending;
     }
 }

@@ -183,21 +183,31 @@ public final class ArchiveCommand implements Runnable {
         long start = System.nanoTime();
         while (true) {
             SortedMap<String, ArchiveStatus> servers = read(reader, responding(reader));
-            var pending =
-                    servers.keySet().stream()
-                            .filter(name -> !servers.get(name).hasPurged(revision))
-                            .toList();
+            List<String> pending = ArchiveStatus.pendingPurge(servers, revision);
             if (pending.isEmpty()) {
-                return "Purged the archive before revision %d on %s. A server that is down purges when it returns. Scheduled backups are not changed."
-                        .formatted(revision, String.join(", ", servers.keySet()));
+                return describePurge(servers, revision);
             }
             if (System.nanoTime() - start > limit.toNanos()) {
                 throw new IOException(
-                        "the purge has not finished on %s; the servers continue it, see trireme archive status"
+                        "the purge has not finished (%s); the servers continue it, see trireme archive status"
                                 .formatted(String.join(", ", pending)));
             }
             Thread.sleep(POLL);
         }
+    }
+
+    static String describePurge(SortedMap<String, ArchiveStatus> servers, long revision) {
+        var text = new StringBuilder();
+        servers.forEach(
+                (name, own) ->
+                        text.append(
+                                own.off().isEmpty()
+                                        ? "Purged the archive of %s before revision %d.\n"
+                                                .formatted(name, revision)
+                                        : "The archive of %s is off, so it was not purged. If it was on before, delete it from backup-dir.\n"
+                                                .formatted(name)));
+        return text
+                + "A server that is down purges when it returns. Scheduled backups are not changed.";
     }
 
     /** The servers that respond and know the archive, the ready ones first. */

@@ -224,7 +224,10 @@ final class OffSiteTest {
             server.put("/k", "new");
 
             long floor = server.archive.purge().value();
-            TestArchive.await(() -> server.archive.status().hasPurged(floor));
+            TestArchive.await(
+                    () ->
+                            ArchiveStatus.pendingPurge(Map.of("a", server.archive.status()), floor)
+                                    .isEmpty());
 
             assertEquals(List.of(), server.values("/k"));
             assertEquals("new", restoredValue(server, LATEST));
