@@ -9,6 +9,9 @@ public final class FencedPods {
 
     public static final String FENCED = "fenced";
 
+    /** Keeps the replacements off a fenced node, which may count as ready for much longer. */
+    public static final String TAINT = "trireme.io/fenced";
+
     private FencedPods() {}
 
     /** Whether the pod asks for fenced failover. */

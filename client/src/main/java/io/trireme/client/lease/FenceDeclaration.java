@@ -1,0 +1,105 @@
+package io.trireme.client.lease;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The annotations of a node's Lease by which its agent and the controller agree on fenced pods.
+ * Both write the Lease with its resourceVersion, so the store orders a revocation against every
+ * renewal.
+ *
+ * @param stopWithin the time after a renewal was sent by which the pods have stopped, unless
+ *     another renewal follows
+ * @param pods the uids of the pods for which the node promises that
+ * @param revoked the uids of the pods that must never run on the node again. The controller adds
+ *     one, and the node removes it once the pod is gone
+ */
+public record FenceDeclaration(
+        Duration stopWithin, SortedSet<String> pods, SortedSet<String> revoked) {
+    public static final FenceDeclaration NONE =
+            new FenceDeclaration(Duration.ZERO, new TreeSet<>(), new TreeSet<>());
+
+    private static final String RENEWAL = "trireme.io/fence-renewal";
+    private static final String SECONDS = "trireme.io/fence-seconds";
+    private static final String PODS = "trireme.io/fence-pods";
+    private static final String REVOKED = "trireme.io/fence-revoked";
+
+    public FenceDeclaration {
+        pods = Collections.unmodifiableSortedSet(new TreeSet<>(pods));
+        revoked = Collections.unmodifiableSortedSet(new TreeSet<>(revoked));
+    }
+
+    /**
+     * The declaration of the Lease's latest renewal. An older agent or a stock kubelet keeps
+     * annotations that it does not know, so those of an earlier renewal are ignored.
+     */
+    public static FenceDeclaration of(Lease lease) {
+        String seconds = annotation(lease, SECONDS);
+        if (!annotation(lease, RENEWAL).equals(renewal(lease))
+                || !seconds.matches("[1-9][0-9]{0,5}")) {
+            return NONE;
+        }
+        return new FenceDeclaration(
+                Duration.ofSeconds(Long.parseLong(seconds)), uids(lease, PODS), revokedIn(lease));
+    }
+
+    /** The revoked pods, whichever program renewed the Lease last. */
+    public static SortedSet<String> revokedIn(Lease lease) {
+        return uids(lease, REVOKED);
+    }
+
+    public boolean isEmpty() {
+        return pods.isEmpty() && revoked.isEmpty();
+    }
+
+    public FenceDeclaration revoke(Collection<String> uids) {
+        var left = new TreeSet<>(pods);
+        left.removeAll(Set.copyOf(uids));
+        var all = new TreeSet<>(revoked);
+        all.addAll(uids);
+        return new FenceDeclaration(stopWithin, left, all);
+    }
+
+    /** Replaces the declaration in a Lease whose {@code renewTime} is already set. */
+    public void writeTo(Lease lease) {
+        var annotations =
+                new TreeMap<String, String>(
+                        requireNonNullElse(lease.getMetadata().getAnnotations(), Map.of()));
+        List.of(RENEWAL, SECONDS, PODS, REVOKED).forEach(annotations::remove);
+        if (!isEmpty()) {
+            annotations.put(RENEWAL, renewal(lease));
+            annotations.put(SECONDS, Long.toString(stopWithin.toSeconds()));
+            annotations.put(PODS, String.join(",", pods));
+            annotations.put(REVOKED, String.join(",", revoked));
+        }
+        lease.getMetadata().setAnnotations(annotations);
+    }
+
+    private static String renewal(Lease lease) {
+        return lease.getSpec() == null || lease.getSpec().getRenewTime() == null
+                ? "never"
+                : Long.toString(lease.getSpec().getRenewTime().toInstant().toEpochMilli());
+    }
+
+    private static SortedSet<String> uids(Lease lease, String key) {
+        var uids = new TreeSet<>(List.of(annotation(lease, key).split(",", -1)));
+        uids.remove("");
+        return uids;
+    }
+
+    private static String annotation(Lease lease, String key) {
+        Map<String, String> annotations = lease.getMetadata().getAnnotations();
+        return annotations == null ? "" : annotations.getOrDefault(key, "");
+    }
+}
