@@ -7,6 +7,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.Values;
 import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
+import io.trireme.node.kubelet.fence.Watchdog;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.Sysctls;
 import io.trireme.node.kubelet.shutdown.ShutdownConfig;
@@ -131,6 +132,13 @@ final class KubeletPolicyOptions {
             description = "the last part of that time, for critical pods" + DEFAULT)
     private String shutdownCriticalPeriod = "0s";
 
+    @Option(
+            names = "--fence-watchdog",
+            paramLabel = "DEVICE",
+            description =
+                    "a watchdog device that resets the machine if fenced pods cannot be stopped (default: none)")
+    private String fenceWatchdog = "";
+
     /**
      * @throws ConfigException if a value is invalid
      */
@@ -155,7 +163,10 @@ final class KubeletPolicyOptions {
                             duration(
                                     "--shutdown-grace-period-critical-pods",
                                     shutdownCriticalPeriod)),
-                    new Sysctls(unsafeSysctls));
+                    new Sysctls(unsafeSysctls),
+                    Optional.of(fenceWatchdog)
+                            .filter(text -> !text.isEmpty())
+                            .map(text -> Watchdog.inspect(Values.path(text), Watchdog.SYSFS)));
         } catch (IllegalArgumentException e) {
             throw new ConfigException(e.getMessage(), e);
         }

@@ -3,6 +3,7 @@ package io.trireme.node.kubelet;
 import io.trireme.api.pod.Amounts;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
 import io.trireme.node.kubelet.eviction.Signal;
+import io.trireme.node.kubelet.fence.Watchdog;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.Sysctls;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  *
  * @param manifestDirectory holds the manifests of static pods
  * @param reserved the resources that are kept from pods, for the agent and the system together
+ * @param fenceWatchdog resets the machine if the enforcer of fenced pods fails
  */
 public record KubeletPolicy(
         Optional<Path> manifestDirectory,
@@ -24,7 +26,18 @@ public record KubeletPolicy(
         Amounts reserved,
         ImageGcConfig imageGc,
         ShutdownConfig shutdown,
-        Sysctls sysctls) {
+        Sysctls sysctls,
+        Optional<Watchdog> fenceWatchdog) {
+    /** A policy without a watchdog. */
+    public KubeletPolicy(
+            Optional<Path> manifestDirectory,
+            EvictionConfig eviction,
+            Amounts reserved,
+            ImageGcConfig imageGc,
+            ShutdownConfig shutdown,
+            Sysctls sysctls) {
+        this(manifestDirectory, eviction, reserved, imageGc, shutdown, sysctls, Optional.empty());
+    }
 
     /** The amounts by which the node's allocatable resources are less than its capacity. */
     public Amounts unallocatable(Amounts capacity) {

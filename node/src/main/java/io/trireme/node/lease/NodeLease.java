@@ -38,14 +38,20 @@ public final class NodeLease {
 
     /** Renews the Lease, or creates it. The Node with this uid owns it. */
     public void renew(String nodeUid) throws InterruptedException {
-        renew(nodeUid, DURATION_SECONDS);
+        renew(nodeUid, DURATION_SECONDS, LeaseExtension.NONE);
     }
 
     /** Renews the Lease within the timing's timeout. */
     public void renew(String nodeUid, LeaseTiming timing) throws InterruptedException {
+        renew(nodeUid, timing, LeaseExtension.NONE);
+    }
+
+    /** Renews the Lease within the timing's timeout, with an extension's changes. */
+    public void renew(String nodeUid, LeaseTiming timing, LeaseExtension extension)
+            throws InterruptedException {
         Callable<Boolean> renewal =
                 () -> {
-                    renew(nodeUid, (int) timing.duration().toSeconds());
+                    renew(nodeUid, (int) timing.duration().toSeconds(), extension);
                     return true;
                 };
         try (var thread = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -62,7 +68,8 @@ public final class NodeLease {
         }
     }
 
-    private void renew(String nodeUid, int durationSeconds) throws InterruptedException {
+    private void renew(String nodeUid, int durationSeconds, LeaseExtension extension)
+            throws InterruptedException {
         Optional<Lease> stored = known.isPresent() ? known : leases.find(NAMESPACE, nodeName);
         known = Optional.empty();
         Lease lease = stored.orElseGet(this::empty);
@@ -76,7 +83,9 @@ public final class NodeLease {
         lease.getSpec().setHolderIdentity(nodeName);
         lease.getSpec().setLeaseDurationSeconds(durationSeconds);
         lease.getSpec().setRenewTime(ZonedDateTime.ofInstant(clock.instant(), ZoneOffset.UTC));
+        Runnable confirmed = extension.prepare(lease);
         known = Optional.of(stored.isPresent() ? leases.update(lease) : leases.create(lease));
+        confirmed.run();
     }
 
     private Lease empty() {

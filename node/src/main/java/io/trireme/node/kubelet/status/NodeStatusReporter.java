@@ -19,6 +19,7 @@ import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.pod.NodeState;
 import io.trireme.node.kubelet.runtime.RuntimeHealth;
 import io.trireme.node.kubelet.runtime.RuntimeMonitor;
+import io.trireme.node.lease.LeaseExtension;
 import io.trireme.node.lease.LeaseTiming;
 import io.trireme.node.lease.NodeLease;
 import io.trireme.node.task.Deadline;
@@ -75,6 +76,7 @@ public final class NodeStatusReporter implements AutoCloseable {
 
     private Consumer<NodeStatus> devices = _ -> {};
     private NetworkHealth network = new NetworkHealth(List.of(), () -> false);
+    private LeaseExtension leaseExtension = LeaseExtension.NONE;
     private Deadline nextReport = Deadline.now();
     private boolean registered;
 
@@ -111,6 +113,16 @@ public final class NodeStatusReporter implements AutoCloseable {
     public void reportNetwork(NetworkHealth network) {
         this.network = network;
         network.parts().forEach(part -> part.onChange(this::wake));
+    }
+
+    /** Has a part add to each renewal of the Lease. Call it before {@link #start}. */
+    public void extendLease(LeaseExtension extension) {
+        this.leaseExtension = extension;
+    }
+
+    /** Has the Lease renewed now. */
+    public void wakeLease() {
+        leaseWakeup.signal();
     }
 
     public void start() {
@@ -172,9 +184,9 @@ public final class NodeStatusReporter implements AutoCloseable {
 
     private void renewLease() throws InterruptedException {
         if (!nodeUid.isEmpty()) {
-            LeaseTiming timing = LeaseTiming.of(node());
+            LeaseTiming timing = leaseExtension.adjust(LeaseTiming.of(node()));
             leaseWakeup.signalAfter(timing.period());
-            lease.renew(nodeUid, timing);
+            lease.renew(nodeUid, timing, leaseExtension);
         }
     }
 

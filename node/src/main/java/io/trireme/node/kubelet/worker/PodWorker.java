@@ -11,6 +11,7 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.retry.Backoff;
 import io.trireme.node.cri.CriException;
+import io.trireme.node.kubelet.fence.PodFence;
 import io.trireme.node.kubelet.plugin.DeviceException;
 import io.trireme.node.kubelet.pod.AdmissionPlan;
 import io.trireme.node.kubelet.pod.PodAction;
@@ -58,6 +59,7 @@ final class PodWorker {
     private final PodActions actions;
     private final PodCleanup cleanup;
     private final StaleSandboxes stale;
+    private final PodFence fence;
     private final AtomicBoolean inputChanged = new AtomicBoolean();
 
     private volatile Pod desired;
@@ -89,6 +91,7 @@ final class PodWorker {
         this.actions = new PodActions(parts, observer, tasks, wakeup);
         this.cleanup = new PodCleanup(parts);
         this.stale = new StaleSandboxes(parts, wakeup, this::terminate);
+        this.fence = new PodFence(parts.fence(), parts.context(), wakeup);
     }
 
     void update(Pod pod) {
@@ -225,6 +228,7 @@ final class PodWorker {
         }
         probers.update(new PodSituation(pod, runtime, actions.progress(Map.of(), failure)), status);
         var situation = new PodSituation(pod, runtime, actions.progress(probers.states(), failure));
+        fence.update(situation, gone);
         sandboxId = situation.findSandbox().map(SandboxInstance::id);
         parts.network().update(desired, podNetworkAddresses(situation), this::wake);
         // Withhold the terminal phase while claims are prepared: it lets them be deallocated.
@@ -245,7 +249,7 @@ final class PodWorker {
             actions.retryNow();
         }
         List<PodAction> plan = stale.delayReplacement(PodPlan.plan(situation));
-        actions.execute(situation, withoutEarlyStarts(situation, plan));
+        actions.execute(situation, fence.restrict(pod, withoutEarlyStarts(situation, plan)));
         return false;
     }
 

@@ -17,6 +17,8 @@ import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.kubelet.config.ContainerConfigs;
 import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
+import io.trireme.node.kubelet.fence.Enforcer;
+import io.trireme.node.kubelet.fence.NodeFence;
 import io.trireme.node.kubelet.image.ImagePuller;
 import io.trireme.node.kubelet.image.NodeCredentials;
 import io.trireme.node.kubelet.plugin.PluginRegistry;
@@ -108,13 +110,23 @@ public final class PodWorkers implements AutoCloseable {
                                 new NodeCredentials(root, config.cloud().credentialProviders())),
                         new Checks(runtime, context.eventLoops()),
                         new PodStatusWriter(context, pods),
-                        node.network());
+                        node.network(),
+                        new NodeFence(
+                                context,
+                                root,
+                                new Enforcer(
+                                        Enforcer.RUN_DIRECTORY.resolve(context.nodeName()),
+                                        node.cgroupMount(),
+                                        node.policy().fenceWatchdog()),
+                                reporter::wakeLease));
         this.staticPods =
                 new StaticPods(
                         parts, this, pods, node.informer(), node.policy().manifestDirectory());
     }
 
     public void start() {
+        parts.fence().start();
+        reporter.extendLease(parts.fence());
         parts.statusWriter().start();
         parts.volumes().start(plugins, uid -> find(uid).ifPresent(PodWorker::inputChanged));
         parts.devices().start(plugins, parts.volumes().podsOnDisk(), this::findListedPods);
@@ -247,6 +259,7 @@ public final class PodWorkers implements AutoCloseable {
         var leftovers = new TreeSet<>(parts.monitor().podUids());
         leftovers.addAll(parts.volumes().podsOnDisk());
         leftovers.addAll(parts.files().podUids());
+        leftovers.addAll(parts.fence().podUids());
         leftovers.removeIf(uids.negate());
         pods.list().forEach(pod -> leftovers.remove(pod.getMetadata().getUid()));
         leftovers.removeAll(byUid.keySet());
@@ -285,6 +298,7 @@ public final class PodWorkers implements AutoCloseable {
     public void close() {
         sweeper.interrupt();
         tasks.close();
+        parts.fence().close();
         parts.statusWriter().close();
         parts.references().close();
         plugins.close();

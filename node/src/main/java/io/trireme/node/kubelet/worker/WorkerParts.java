@@ -8,6 +8,7 @@ import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.kubelet.config.ContainerConfigs;
 import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
+import io.trireme.node.kubelet.fence.NodeFence;
 import io.trireme.node.kubelet.image.ImagePuller;
 import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.PodContainer;
@@ -36,7 +37,8 @@ record WorkerParts(
         ImagePuller puller,
         Checks checks,
         PodStatusWriter statusWriter,
-        NetworkGate network) {
+        NetworkGate network,
+        NodeFence fence) {
 
     EventRecorder events() {
         return context.events();

@@ -112,7 +112,8 @@ final class PodActionsTest {
                                 runtime, node.objects, new NodeCredentials(root, List.of())),
                         null,
                         statusWriter,
-                        NetworkGate.OPEN);
+                        NetworkGate.OPEN,
+                        null);
         actions = new PodActions(parts, null, tasks, new Wakeup());
         node.objects.track(pod);
         await().until(

@@ -1,0 +1,197 @@
+package io.trireme.node.kubelet.fence;
+
+import io.trireme.client.lease.FenceDeclaration;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The fenced pods of a node, and the time until which each may run. It is pure and not thread-safe.
+ * Times are milliseconds since boot, including suspend.
+ */
+public final class FenceState {
+    /** Long enough for an agent's restart, and short enough for a failover within 30 s. */
+    public static final Duration DURATION = Duration.ofSeconds(17);
+
+    /**
+     * A renewal on its way to the server.
+     *
+     * @param withdrawn the pods that leave the fence if it is confirmed
+     */
+    public record Renewal(long sentMillis, FenceDeclaration declaration, Set<String> withdrawn) {}
+
+    private enum Wish {
+        FENCED,
+        /** The annotation was removed, and the pod may run on. */
+        UNFENCED,
+        /** The pod has ended for good. */
+        ENDED
+    }
+
+    private static final class Entry {
+        long deadlineMillis;
+        Wish wish = Wish.FENCED;
+
+        /** Whether the deadline would hold without this agent. */
+        boolean enforced;
+
+        /** Whether a renewal of this agent that declared the pod was confirmed. */
+        boolean declared;
+
+        Entry(long deadlineMillis) {
+            this.deadlineMillis = deadlineMillis;
+        }
+    }
+
+    private final Duration stopWithin;
+    private final Map<String, Entry> entries = new TreeMap<>();
+    private final NavigableSet<String> revoked = new TreeSet<>();
+
+    /** The revoked pods that are gone from the API, while the Lease still lists them. */
+    private final Set<String> gone = new TreeSet<>();
+
+    /**
+     * @param watchdogTimeout the time from the enforcer's failure to the machine's reset; zero
+     *     without a watchdog
+     */
+    public FenceState(Duration watchdogTimeout) {
+        this.stopWithin = DURATION.plus(watchdogTimeout);
+    }
+
+    /** Takes over a deadline that an earlier agent gave the enforcer. */
+    public void restore(String uid, long deadlineMillis) {
+        entries.put(uid, new Entry(deadlineMillis));
+    }
+
+    /**
+     * Fences a pod, and returns whether that is a change. A new pod gets a whole period, because it
+     * may be running already. That is safe: if it runs, no stored Lease declares it yet.
+     */
+    public boolean request(String uid, long nowMillis) {
+        return entries.putIfAbsent(uid, new Entry(nowMillis + DURATION.toMillis())) == null
+                || wish(uid, Wish.FENCED);
+    }
+
+    /** Lets a pod run without the fence, once the Lease no longer declares it. */
+    public boolean withdraw(String uid) {
+        return wish(uid, Wish.UNFENCED);
+    }
+
+    /** Forgets a pod that will never run again, once the Lease no longer declares it. */
+    public boolean end(String uid) {
+        return wish(uid, Wish.ENDED);
+    }
+
+    private boolean wish(String uid, Wish wish) {
+        Entry entry = entries.get(uid);
+        if (entry == null || entry.wish == wish) {
+            return false;
+        }
+        entry.wish = wish;
+        return true;
+    }
+
+    /** Sets the pods that are on disk and known to a live enforcer. Returns whether one is new. */
+    public boolean enforce(Set<String> uids) {
+        boolean added = false;
+        for (var entry : entries.entrySet()) {
+            boolean enforced = uids.contains(entry.getKey());
+            added |= enforced && !entry.getValue().enforced;
+            entry.getValue().enforced = enforced;
+        }
+        return added;
+    }
+
+    /**
+     * @param storedRevoked the revoked pods in the version of the Lease that the renewal replaces
+     */
+    public Renewal prepare(Set<String> storedRevoked, long nowMillis) {
+        gone.retainAll(storedRevoked);
+        storedRevoked.stream().filter(uid -> !gone.contains(uid)).forEach(revoked::add);
+        var declared = new TreeSet<String>();
+        var withdrawn = new TreeSet<String>();
+        entries.forEach(
+                (uid, entry) -> {
+                    if (revoked.contains(uid)) {
+                        entry.deadlineMillis = 0;
+                    }
+                    if (mayLeave(uid, entry)) {
+                        withdrawn.add(uid);
+                    } else if (entry.enforced && !revoked.contains(uid)) {
+                        declared.add(uid);
+                    }
+                });
+        return new Renewal(
+                nowMillis, new FenceDeclaration(stopWithin, declared, revoked), withdrawn);
+    }
+
+    /** Applies a renewal that the server has confirmed. It counts from when it was sent. */
+    public void confirm(Renewal renewal) {
+        for (String uid : renewal.declaration().pods()) {
+            Entry entry = entries.get(uid);
+            entry.deadlineMillis = renewal.sentMillis() + DURATION.toMillis();
+            entry.declared = true;
+        }
+        for (String uid : renewal.withdrawn()) {
+            entries.get(uid).declared = false;
+            if (mayLeave(uid, entries.get(uid))) {
+                entries.remove(uid);
+            }
+        }
+    }
+
+    private boolean mayLeave(String uid, Entry entry) {
+        return entry.wish == Wish.ENDED || (entry.wish == Wish.UNFENCED && !revoked.contains(uid));
+    }
+
+    /** The revoked pods of which nothing is left on the node. */
+    public SortedSet<String> revokedAndEnded() {
+        var ended = new TreeSet<>(revoked);
+        ended.removeAll(entries.keySet());
+        return ended;
+    }
+
+    /** Drops a revocation. A linearizable read must have shown that the pod is gone or finished. */
+    public void forgetRevoked(String uid) {
+        if (!entries.containsKey(uid) && revoked.remove(uid)) {
+            gone.add(uid);
+        }
+    }
+
+    /** Whether the fence decides if the pod may start, whatever its annotation says. */
+    public boolean covers(String uid) {
+        return entries.containsKey(uid) || revoked.contains(uid);
+    }
+
+    /** The reason why a fenced pod may not start now. */
+    public Optional<String> findObstacle(String uid, long nowMillis) {
+        Entry entry = entries.get(uid);
+        if (revoked.contains(uid)) {
+            return Optional.of("the control plane has moved the pod off this node");
+        }
+        if (entry == null || !entry.enforced) {
+            return Optional.of("the fence's enforcer does not have the pod yet");
+        }
+        return entry.declared && nowMillis < entry.deadlineMillis
+                ? Optional.empty()
+                : Optional.of("the node cannot renew its Lease");
+    }
+
+    /** By pod uid. */
+    public SortedMap<String, Long> deadlines() {
+        var deadlines = new TreeMap<String, Long>();
+        entries.forEach((uid, entry) -> deadlines.put(uid, entry.deadlineMillis));
+        return deadlines;
+    }
+
+    public boolean isEmpty() {
+        return entries.isEmpty() && revoked.isEmpty();
+    }
+}

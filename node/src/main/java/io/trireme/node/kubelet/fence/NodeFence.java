@@ -1,0 +1,215 @@
+package io.trireme.node.kubelet.fence;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.trireme.client.ListOptions;
+import io.trireme.client.lease.FenceDeclaration;
+import io.trireme.node.NodeContext;
+import io.trireme.node.lease.LeaseExtension;
+import io.trireme.node.lease.LeaseTiming;
+import io.trireme.node.task.PeriodicTask;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/** The fence of one node. Closing it leaves the enforcer running. */
+public final class NodeFence implements LeaseExtension, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(NodeFence.class);
+    private static final Duration RENEW_PERIOD = Duration.ofSeconds(1);
+    private static final Duration RENEW_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration TICK = Duration.ofMillis(250);
+    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration IDLE = Duration.ofDays(1);
+
+    private final NodeContext context;
+    private final FencedPodsFile file;
+    private final Enforcer enforcer;
+    private final Runnable renewNow;
+    private final Tasks tasks = new Tasks();
+    private final Wakeup supervision = new Wakeup();
+    private final Wakeup records = new Wakeup();
+
+    /** Guarded by itself. */
+    private final FenceState state;
+
+    private volatile Set<String> onDisk = Set.of();
+    private volatile Optional<String> diskProblem = Optional.empty();
+
+    /**
+     * @param root the kubelet's directory
+     * @param renewNow has the Lease renewed without delay
+     */
+    public NodeFence(NodeContext context, Path root, Enforcer enforcer, Runnable renewNow) {
+        this.context = context;
+        this.file = new FencedPodsFile(root.resolve("fenced-pods"));
+        this.enforcer = enforcer;
+        this.renewNow = renewNow;
+        this.state = new FenceState(enforcer.watchdogTimeout());
+    }
+
+    /** Takes over the pods of an earlier agent. Call it before the first worker or renewal. */
+    public void start() {
+        try {
+            onDisk = file.read();
+            enforcer.readDeadlines().forEach(state::restore);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the fenced pods: " + e.getMessage(), e);
+        }
+        onDisk.forEach(uid -> state.request(uid, Uptime.millis()));
+        tasks.start("fence", () -> PeriodicTask.repeat(this::supervise, TICK, supervision));
+        tasks.start("fence-records", () -> PeriodicTask.repeat(this::record, RETRY, records));
+    }
+
+    /** The uids of the fenced pods, including those that were deleted while the agent was down. */
+    public Set<String> podUids() {
+        return locked(state::deadlines).keySet();
+    }
+
+    void request(String uid) {
+        change(() -> state.request(uid, Uptime.millis()));
+    }
+
+    void withdraw(String uid) {
+        change(() -> state.withdraw(uid));
+    }
+
+    void end(String uid) {
+        change(() -> state.end(uid));
+    }
+
+    private void change(Supplier<Boolean> change) {
+        if (locked(change)) {
+            supervision.signal();
+            records.signal();
+            renewNow.run();
+        }
+    }
+
+    boolean covers(String uid) {
+        return locked(() -> state.covers(uid));
+    }
+
+    Optional<String> findObstacle(String uid) {
+        return enforcer.findProblem()
+                .or(() -> diskProblem.filter(_ -> !onDisk.contains(uid)))
+                .or(() -> locked(() -> state.findObstacle(uid, Uptime.millis())));
+    }
+
+    @Override
+    public LeaseTiming adjust(LeaseTiming timing) {
+        return locked(state::isEmpty) || timing.period().compareTo(RENEW_PERIOD) <= 0
+                ? timing
+                : new LeaseTiming(timing.duration(), RENEW_PERIOD, RENEW_TIMEOUT);
+    }
+
+    @Override
+    public Runnable prepare(Lease lease) {
+        Set<String> revoked = FenceDeclaration.revokedIn(lease);
+        if (revoked.isEmpty() && locked(state::isEmpty)) {
+            FenceDeclaration.NONE.writeTo(lease);
+            return () -> {};
+        }
+        FenceState.Renewal renewal = locked(() -> state.prepare(revoked, Uptime.millis()));
+        renewal.declaration().writeTo(lease);
+        return () -> {
+            synchronized (state) {
+                state.confirm(renewal);
+            }
+            supervision.signal();
+            records.signal();
+        };
+    }
+
+    /** Uses neither the disk nor the API, so that nothing can hold it up. */
+    private Duration supervise() throws IOException {
+        SortedMap<String, Long> deadlines = locked(state::deadlines);
+        if (deadlines.isEmpty() && !enforcer.isStarted()) {
+            return IDLE;
+        }
+        var enforced = new TreeSet<String>();
+        try {
+            // The agent kills too, in case the enforcer has just failed.
+            for (String uid : enforcer.killExpired(deadlines)) {
+                log.atWarn().addKeyValue("uid", uid).log("killed a fenced pod: its lease expired");
+            }
+            enforced.addAll(enforcer.supervise(deadlines));
+            enforced.retainAll(onDisk);
+        } finally {
+            if (locked(() -> state.enforce(enforced))) {
+                renewNow.run();
+            }
+        }
+        return TICK;
+    }
+
+    private Duration record() throws IOException, InterruptedException {
+        Set<String> uids = podUids();
+        if (!uids.equals(onDisk) || diskProblem.isPresent()) {
+            write(uids);
+        }
+        SortedSet<String> ended = locked(state::revokedAndEnded);
+        if (!ended.isEmpty()) {
+            forgetRevokedIfGone(ended);
+        }
+        return IDLE;
+    }
+
+    private void write(Set<String> uids) throws IOException {
+        // A write that fails may still take effect.
+        var kept = new TreeSet<>(onDisk);
+        kept.retainAll(uids);
+        onDisk = kept;
+        try {
+            file.write(uids);
+        } catch (IOException e) {
+            diskProblem = Optional.of("cannot record the fenced pods: " + e);
+            throw e;
+        }
+        diskProblem = Optional.empty();
+        onDisk = uids;
+        supervision.signal();
+    }
+
+    private void forgetRevokedIfGone(Set<String> uids) throws InterruptedException {
+        // No informer has this selector, so no saved or cached list can stand in for the server's.
+        String unfinished =
+                "spec.nodeName="
+                        + context.nodeName()
+                        + ",status.phase!=Failed,status.phase!=Succeeded";
+        context.client()
+                .resource(Pod.class)
+                .list("", new ListOptions("", unfinished, 0, ""))
+                .items()
+                .forEach(pod -> uids.remove(pod.getMetadata().getUid()));
+        synchronized (state) {
+            uids.forEach(state::forgetRevoked);
+        }
+        if (!uids.isEmpty()) {
+            renewNow.run();
+        }
+    }
+
+    private <T> T locked(Supplier<T> work) {
+        synchronized (state) {
+            return work.get();
+        }
+    }
+
+    @Override
+    public void close() {
+        tasks.close();
+    }
+}

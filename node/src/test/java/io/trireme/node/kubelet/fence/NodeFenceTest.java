@@ -1,0 +1,156 @@
+package io.trireme.node.kubelet.fence;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.trireme.client.DeleteOptions;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.lease.FenceDeclaration;
+import io.trireme.node.kubelet.pod.PodAction;
+import io.trireme.node.kubelet.reference.FakeNode;
+import io.trireme.node.lease.LeaseTiming;
+import io.trireme.node.lease.NodeLease;
+import io.trireme.node.task.Wakeup;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The gate before a fenced pod's starts, with a real enforcer and a fake API server. */
+@Tag("linux")
+final class NodeFenceTest {
+    private static final List<PodAction> START = List.of(new PodAction.RunSandbox(0));
+    private static final ObjectKey LEASE = new ObjectKey("kube-node-lease", "n1");
+
+    @TempDir private Path root;
+    private final FakeNode node = new FakeNode();
+    private Pod pod;
+    private String uid;
+    private Enforcer enforcer;
+    private NodeFence fence;
+
+    @BeforeEach
+    void start() {
+        pod = node.server.add(FakeNode.pod("uid-1", "`nodeName`:`n1`"));
+        uid = pod.getMetadata().getUid();
+    }
+
+    private void open() {
+        enforcer = new Enforcer(root.resolve("run"), root.resolve("cgroup"), Optional.empty());
+        fence = new NodeFence(node.context, root.resolve("kubelet"), enforcer, () -> {});
+        fence.start();
+    }
+
+    @AfterEach
+    void stop() {
+        fence.close();
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> enforcer.supervise(Map.of()).isEmpty() && !enforcer.isStarted());
+        node.close();
+    }
+
+    @Test
+    void nodeWithoutFencedPodsWritesAndStartsNothing() throws Exception {
+        open();
+        fence.withdraw(uid);
+
+        assertEquals(FenceDeclaration.NONE, renew());
+        assertTrue(mayStart());
+        assertEquals(LeaseTiming.STANDARD, fence.adjust(LeaseTiming.STANDARD));
+        assertArrayEquals(new String[0], root.toFile().list());
+    }
+
+    @Test
+    void podStartsOnlyOnceItIsOnDiskAndDeclared() throws Exception {
+        open();
+        fence.request(uid);
+        assertFalse(mayStart());
+
+        awaitDeclared();
+
+        assertEquals(uid + "\n", Files.readString(root.resolve("kubelet/fenced-pods")));
+        assertTrue(mayStart());
+    }
+
+    @Test
+    void validLeaseDoesNotStartAPodThatTheApiHasReplaced() throws Exception {
+        open();
+        fence.request(uid);
+        awaitDeclared();
+
+        deletePod();
+        assertFalse(mayStart());
+        node.server.add(FakeNode.pod("uid-2", "`nodeName`:`n1`"));
+        assertFalse(mayStart());
+    }
+
+    @Test
+    void podOnDiskStaysFencedAfterARebootUntilItsWithdrawalIsStored() throws Exception {
+        Files.writeString(
+                Files.createDirectories(root.resolve("kubelet")).resolve("fenced-pods"),
+                "\uFEFF" + uid + " \r\n\r\n");
+        open();
+
+        fence.withdraw(uid);
+        assertFalse(mayStart());
+
+        assertEquals(FenceDeclaration.NONE, renew());
+        assertTrue(mayStart());
+    }
+
+    @Test
+    void revocationHoldsUntilThePodIsGoneFromTheNodeAndTheApi() throws Exception {
+        open();
+        fence.request(uid);
+        awaitDeclared();
+        var leases = node.client.resource(Lease.class);
+        Lease lease = leases.require(LEASE);
+        FenceDeclaration.of(lease).revoke(List.of(uid)).writeTo(lease);
+        Lease _ = leases.update(lease);
+
+        fence.end(uid);
+        assertEquals(Set.of(uid), renew().revoked());
+        assertEquals(Set.of(uid), renew().revoked());
+        assertFalse(mayStart());
+
+        deletePod();
+        await().atMost(Duration.ofMinutes(1)).until(() -> renew().isEmpty());
+    }
+
+    private void deletePod() throws InterruptedException {
+        boolean _ =
+                node.client
+                        .resource(Pod.class)
+                        .delete(pod, DeleteOptions.DEFAULT.withGracePeriodSeconds(0));
+    }
+
+    private boolean mayStart() throws InterruptedException {
+        return new PodFence(fence, node.context, new Wakeup()).restrict(pod, START).equals(START);
+    }
+
+    private void awaitDeclared() {
+        await().atMost(Duration.ofMinutes(1)).until(() -> renew().pods().contains(uid));
+    }
+
+    private FenceDeclaration renew() throws InterruptedException {
+        new NodeLease(node.client, "n1", InstantSource.system())
+                .renew("node-uid", LeaseTiming.STANDARD, fence);
+        return FenceDeclaration.of(node.client.resource(Lease.class).require(LEASE));
+    }
+}
