@@ -36,6 +36,7 @@ final class ControllerAccounts {
                             "endpointslice-mirroring-controller",
                             "endpointslicemirroring-controller"),
                     entry("ephemeral-volume-controller", "ephemeral-volume-controller"),
+                    entry("fenced-failover-controller", "fenced-failover-controller"),
                     entry("garbage-collector-controller", "generic-garbage-collector"),
                     entry("horizontal-pod-autoscaler-controller", "horizontal-pod-autoscaler"),
                     entry("job-controller", "job-controller"),

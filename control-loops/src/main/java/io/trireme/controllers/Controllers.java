@@ -28,6 +28,7 @@ import io.trireme.controllers.endpoints.EndpointsLoop;
 import io.trireme.controllers.endpointslice.EndpointSliceLoop;
 import io.trireme.controllers.endpointslicemirroring.MirrorLoop;
 import io.trireme.controllers.ephemeralvolume.EphemeralVolumeLoop;
+import io.trireme.controllers.fence.FencedFailoverLoop;
 import io.trireme.controllers.garbagecollector.GarbageCollectorLoop;
 import io.trireme.controllers.horizontalpodautoscaler.HorizontalPodAutoscalerLoop;
 import io.trireme.controllers.job.JobLoop;
@@ -264,6 +265,11 @@ final class Controllers {
                     new Entry(
                             TaintEvictionLoop.NAME,
                             p -> TaintEvictionLoop.of(p.caches(), p.workers(), p.metrics())),
+                    new Entry(
+                            FencedFailoverLoop.NAME,
+                            p ->
+                                    FencedFailoverLoop.of(
+                                            p.caches(), p.informers(), p.workers(), p.metrics())),
                     new Entry(
                             PodGcLoop.NAME,
                             p -> PodGcLoop.of(p.caches(), p.config().rules().podGc(), p.metrics())),
