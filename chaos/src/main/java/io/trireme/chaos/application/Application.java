@@ -109,20 +109,32 @@ public final class Application {
      * @throws ApiUnreachableException if the log is not available
      */
     public ClientLog readLog() throws InterruptedException {
-        ApiResponse response =
-                api.get().call(ApiCall.get("/api/v1/namespaces/" + namespace + "/pods/client/log"));
+        String text = readLog("client");
         long now = System.nanoTime();
-        String text = new String(response.body(), UTF_8);
-        if (!response.success()) {
-            throw ApiUnreachableException.withoutEffect(
-                    "cannot read the client's log: " + text.strip(), null);
-        }
         for (ClientLog.Request request : ClientLog.parse(text, 0).requests()) {
             clockOffset =
                     OptionalLong.of(
                             Math.min(now - request.endNanos(), clockOffset.orElse(Long.MAX_VALUE)));
         }
         return ClientLog.parse(text, clockOffset.orElse(0));
+    }
+
+    String readLog(String pod) throws InterruptedException {
+        ApiResponse response =
+                api.get()
+                        .call(
+                                ApiCall.get(
+                                        "/api/v1/namespaces/"
+                                                + namespace
+                                                + "/pods/"
+                                                + pod
+                                                + "/log"));
+        String text = new String(response.body(), UTF_8);
+        if (!response.success()) {
+            throw ApiUnreachableException.withoutEffect(
+                    "cannot read the " + pod + "'s log: " + text.strip(), null);
+        }
+        return text;
     }
 
     /** Deletes whatever was created. */
@@ -132,8 +144,7 @@ public final class Application {
         delete(Service.class, "web");
     }
 
-    private void delete(Class<? extends HasMetadata> type, String name)
-            throws InterruptedException {
+    void delete(Class<? extends HasMetadata> type, String name) throws InterruptedException {
         try {
             api.get().resource(type).delete(namespace, name, DeleteOptions.DEFAULT);
         } catch (ApiClientException e) {
@@ -143,20 +154,20 @@ public final class Application {
         }
     }
 
-    private static NodeSelectorTerm nodeNamed(String node) {
+    static NodeSelectorTerm nodeNamed(String node) {
         return new NodeSelectorTerm(
                 List.of(),
                 List.of(new NodeSelectorRequirement("metadata.name", "In", List.of(node))));
     }
 
-    private void setProgram(PodSpec pod, String script) throws IOException {
+    void setProgram(PodSpec pod, String script) throws IOException {
         pod.getContainers().getFirst().setImage(image);
         pod.getContainers()
                 .getFirst()
                 .setCommand(List.of("sh", "-c", new String(resource(script), UTF_8)));
     }
 
-    private <T extends HasMetadata> T manifest(String file, Class<T> type) throws IOException {
+    <T extends HasMetadata> T manifest(String file, Class<T> type) throws IOException {
         T object = ObjectCodec.fromTree(YamlTrees.parse(resource(file)).value(), type);
         object.getMetadata().setNamespace(namespace);
         return object;

@@ -224,7 +224,7 @@ final class MachineLoss implements Scenario {
         return silent.stream().findFirst().map(pod -> pod + " gets no requests");
     }
 
-    private static void requireBefore(Waiting.Condition condition, Duration timeout)
+    static void requireBefore(Waiting.Condition condition, Duration timeout)
             throws InterruptedException {
         Optional<String> problem = await(condition, timeout);
         if (problem.isPresent()) {
@@ -238,8 +238,7 @@ final class MachineLoss implements Scenario {
     }
 
     /** Polls slowly, since each poll reads the client's whole log, and outlasts failed calls. */
-    private static Optional<String> tolerant(Waiting.Condition condition)
-            throws InterruptedException {
+    static Optional<String> tolerant(Waiting.Condition condition) throws InterruptedException {
         Thread.sleep(POLL);
         try {
             return condition.findProblem();

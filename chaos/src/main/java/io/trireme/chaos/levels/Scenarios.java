@@ -30,6 +30,7 @@ public final class Scenarios {
                 new MemberReplacement(),
                 new CertificateRenewal(),
                 new RollingUpgrade(),
+                new StatefulFailover(),
                 new GreyFailure(
                         "link-half-open",
                         Loss.HALF_OPEN_LINK,

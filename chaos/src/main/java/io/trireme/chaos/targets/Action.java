@@ -39,7 +39,11 @@ public enum Action {
     /** Ends the server, and loses unsynced writes. Local servers all lose their power together. */
     CUT_POWER,
     /** Undoes {@link #CUT_POWER}, and starts the server. */
-    RESTORE_POWER;
+    RESTORE_POWER,
+    /** Stops the agent of the machine's node with SIGSTOP, and nothing else. */
+    PAUSE_AGENT,
+    /** Undoes {@link #PAUSE_AGENT}. */
+    RESUME_AGENT;
 
     /** The name of the action's command in a target file. */
     public String key() {

@@ -165,7 +165,11 @@ public final class LocalTarget implements Target {
 
     @Override
     public Optional<String> needs(Action action) {
-        boolean machine = action == Action.KILL_MACHINE || action == Action.START_MACHINE;
+        boolean machine =
+                action == Action.KILL_MACHINE
+                        || action == Action.START_MACHINE
+                        || action == Action.PAUSE_AGENT
+                        || action == Action.RESUME_AGENT;
         if (machine && realNodes.size() < servers().size()) {
             return Optional.of("a real node for each server (--runtime containerd, as root)");
         }
@@ -236,6 +240,9 @@ public final class LocalTarget implements Target {
                 }
                 up();
             }
+            case PAUSE_AGENT -> processes.signal("STOP", findNode(server).orElseThrow() + "-agent");
+            case RESUME_AGENT ->
+                    processes.signal("CONT", findNode(server).orElseThrow() + "-agent");
             case FINISH_UPGRADE -> launcher.run(directory, "upgrade finish").requireSuccess();
             case UPGRADE -> {
                 retry("upgrade check", server);

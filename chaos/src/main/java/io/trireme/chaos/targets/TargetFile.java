@@ -42,6 +42,7 @@ public record TargetFile(
                     Map.entry(Action.STALL_DISK, Action.REPAIR_DISK),
                     Map.entry(Action.SLOW_DISK, Action.REPAIR_DISK),
                     Map.entry(Action.BLOCK_PEER_PORT, Action.UNBLOCK_PEER_PORT),
+                    Map.entry(Action.PAUSE_AGENT, Action.RESUME_AGENT),
                     Map.entry(Action.CUT_POWER, Action.RESTORE_POWER));
 
     public TargetFile {
