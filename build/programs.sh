@@ -67,16 +67,16 @@ need() {
   fail "$program is missing ($purpose) and could not be installed; install one of: $*"
 }
 
-# need_stopped PROGRAM "what for": installs the package of that name with its libraries, but does not start its service
+# need_stopped PACKAGE "what for" [PROGRAM]: installs the package with its libraries, but does not start its service
 need_stopped() (
-  if command -v "$1" >/dev/null; then return 0; fi
+  if command -v "${3:-$1}" >/dev/null; then return 0; fi
   policy=/usr/sbin/policy-rc.d
   if command -v apt-get >/dev/null && [ ! -e "$policy" ] &&
     printf '#!/bin/sh\nexit 101\n' | as_root tee "$policy" >/dev/null; then
     trap 'as_root rm -f "$policy"' EXIT
     as_root chmod +x "$policy"
   fi
-  need "$1" "$2" "$1"
+  need "${3:-$1}" "$2" "$1"
   if [ -d /run/systemd/system ]; then as_root systemctl disable --quiet "$1"; fi
 )
 

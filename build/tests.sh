@@ -38,6 +38,8 @@ need_test_programs() {
 need_add_on_programs() {
   need curl "tests call an Ingress with it" curl
   need_without_service docker-registry "tests pull images from it" docker-registry
+  compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || need_stopped postgresql "tests fail a database over" pg_ctlcluster
+  need_stopped patroni "tests let it elect a primary"
   PATH=$PATH:$PWD/target/tools/traefik/bin
   if command -v traefik >/dev/null; then return 0; fi
   command -v micromamba >/dev/null || fail "traefik is missing; put it on the PATH, or install micromamba"

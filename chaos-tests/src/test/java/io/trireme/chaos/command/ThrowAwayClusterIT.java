@@ -75,6 +75,20 @@ final class ThrowAwayClusterIT {
     @Test
     @Tag("chaos")
     @Tag("root")
+    void statefulFailoverHasOneWriterAtATime() throws Exception {
+        run("", "stateful-failover", "--runtime=containerd")
+                .assertEnds(
+                        0,
+                        "1 passed, 0 failed, 0 not run",
+                        "s after a stopped agent",
+                        "s after a power cut");
+
+        assertNothingIsLeft();
+    }
+
+    @Test
+    @Tag("chaos")
+    @Tag("root")
     void greyFailuresAndAPowerCutPass() throws Exception {
         run("", "link-half-open", "disk-stall", "disk-slow", "power-cut", "--runtime=containerd")
                 .assertEnds(0, "4 passed, 0 failed, 0 not run", "no disk sync has finished");

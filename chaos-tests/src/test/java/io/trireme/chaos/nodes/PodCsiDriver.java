@@ -28,12 +28,24 @@ import java.util.concurrent.TimeUnit;
  * /var/lib/kubelet/pods}. Its gRPC server runs in the test, on a socket of the node.
  */
 final class PodCsiDriver extends NodeGrpc.NodeImplBase implements AutoCloseable {
+    private static final String SOCKET = "/var/lib/trireme/kubelet/plugins_registry/test.sock";
+
+    /**
+     * Runs a script with the target path as {@code $0} and the volume's directory as {@code $1}.
+     */
+    private interface Shell {
+        void run(String script, String path) throws IOException, InterruptedException;
+    }
+
     final List<Csi.NodePublishVolumeRequest> published = new CopyOnWriteArrayList<>();
 
     private final TestNamespace namespace;
     private final EventLoopGroup loops =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final Path socket;
+    private final RealNodes nodes;
+    private final String node;
+    private final String endpoint;
+    private final Shell shell;
     private final Server server;
 
     /**
@@ -41,7 +53,31 @@ final class PodCsiDriver extends NodeGrpc.NodeImplBase implements AutoCloseable 
      * directory.
      */
     PodCsiDriver(RealNodes nodes, TestNamespace namespace, String node) throws IOException {
-        this.namespace = namespace;
+        this(
+                nodes,
+                namespace,
+                node,
+                "/var/lib/kubelet/plugins_registry/test.sock",
+                startPod(namespace, node));
+    }
+
+    /**
+     * A driver without a pod, whose one volume is a directory that all nodes have. It outlasts
+     * reboots.
+     */
+    static PodCsiDriver ofSharedDirectory(
+            RealNodes nodes, TestNamespace namespace, String node, Path directory)
+            throws IOException {
+        return new PodCsiDriver(
+                nodes,
+                namespace,
+                node,
+                SOCKET,
+                (script, path) ->
+                        nodes.on(node).output("sh", "-c", script, path, directory.toString()));
+    }
+
+    private static Shell startPod(TestNamespace namespace, String node) {
         namespace.create(
                 """
                 apiVersion: v1
@@ -64,9 +100,19 @@ final class PodCsiDriver extends NodeGrpc.NodeImplBase implements AutoCloseable 
                 """
                         .formatted(node, namespace.name()));
         namespace.awaitReady("driver");
-        socket = nodes.file(node, "/var/lib/trireme/kubelet/plugins_registry/test.sock");
+        return (script, path) -> namespace.exec("driver", "sh", "-c", script, path, "/disk");
+    }
+
+    private PodCsiDriver(
+            RealNodes nodes, TestNamespace namespace, String node, String endpoint, Shell shell)
+            throws IOException {
+        this.nodes = nodes;
+        this.namespace = namespace;
+        this.node = node;
+        this.endpoint = endpoint;
+        this.shell = shell;
         server =
-                NettyServerBuilder.forAddress(UnixDomainSocketAddress.of(socket))
+                NettyServerBuilder.forAddress(UnixDomainSocketAddress.of(nodes.file(node, SOCKET)))
                         .channelType(NioServerDomainSocketChannel.class)
                         .withChildOption(ChannelOption.SO_KEEPALIVE, null)
                         .bossEventLoopGroup(loops)
@@ -84,7 +130,7 @@ final class PodCsiDriver extends NodeGrpc.NodeImplBase implements AutoCloseable 
 
     private void run(StreamObserver<Csi.Empty> observer, String script, String path) {
         try {
-            namespace.exec("driver", "sh", "-c", script, path);
+            shell.run(script, path);
             respond(observer, Csi.Empty.getDefaultInstance());
         } catch (IOException | InterruptedException | AssertionError e) {
             observer.onError(Status.INTERNAL.withDescription(e.toString()).asRuntimeException());
@@ -113,7 +159,7 @@ final class PodCsiDriver extends NodeGrpc.NodeImplBase implements AutoCloseable 
         published.add(request);
         run(
                 observer,
-                "grep -q $0 /proc/mounts || { mkdir -p $0 && mount -o bind /disk $0; }",
+                "grep -q $0 /proc/mounts || { mkdir -p $0 && mount -o bind $1 $0; }",
                 request.getTargetPath());
     }
 
@@ -139,7 +185,7 @@ final class PodCsiDriver extends NodeGrpc.NodeImplBase implements AutoCloseable 
                     PluginRegistration.PluginInfo.newBuilder()
                             .setType("CSIPlugin")
                             .setName(namespace.name())
-                            .setEndpoint("/var/lib/kubelet/plugins_registry/test.sock")
+                            .setEndpoint(endpoint)
                             .addSupportedVersions("1.0.0")
                             .build());
         }
@@ -155,7 +201,7 @@ final class PodCsiDriver extends NodeGrpc.NodeImplBase implements AutoCloseable 
     @Override
     public void close() throws IOException {
         server.shutdownNow();
-        Files.deleteIfExists(socket);
+        Files.deleteIfExists(nodes.file(node, SOCKET));
         var _ = loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 }
