@@ -151,6 +151,7 @@ final class AgentIT {
                         CloudConfig.NONE),
                 data.resolve("cni"),
                 data.resolve("volumes"),
+                Duration.ZERO,
                 new AgentConfig.DnsSettings(Optional.empty(), "cluster.local", Optional.empty()),
                 ProxyPorts.NONE,
                 EnumSet.allOf(AgentConfig.Part.class));

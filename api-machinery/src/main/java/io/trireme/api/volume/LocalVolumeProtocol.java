@@ -25,17 +25,27 @@ public final class LocalVolumeProtocol {
     /** On a PersistentVolume: the node has not confirmed its directory yet. */
     public static final String CREATING = "storage.trireme.io/creating";
 
+    /** On a PersistentVolume: the node has yet to put its deleted directory back. */
+    public static final String RESTORING = "storage.trireme.io/restoring";
+
+    /** On a Node: the deleted volumes whose data it keeps, newest first, and until when. */
+    public static final String DELETED = "storage.trireme.io/deleted-volumes";
+
     /** A request. Its result is {@link #CREATED}, or the text of an error. */
     public static final String CREATE = "Create";
 
     /** A request. Its result is {@link #REMOVED}, or the text of an error. */
     public static final String REMOVE = "Remove";
 
+    /** A request. Its result is {@link #RESTORED}, or the text of an error. */
+    public static final String RESTORE = "Restore";
+
+    public static final String RESTORED = "Restored";
     public static final String CREATED = "Created";
     public static final String REMOVED = "Removed";
 
     /** With {@link #VALUE_CHARS_MAX}, this keeps an annotation below 32 KiB. */
-    private static final int LINES_MAX = 100;
+    public static final int LINES_MAX = 100;
 
     private static final int VALUE_CHARS_MAX = 240;
     private static final Pattern VOLUME = Pattern.compile("pvc-[a-z0-9-]{1,59}");

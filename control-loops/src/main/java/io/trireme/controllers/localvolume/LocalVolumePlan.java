@@ -75,6 +75,12 @@ final class LocalVolumePlan {
                     ? new Step.ConfirmCreation()
                     : request(LocalVolumeProtocol.CREATE, result);
         }
+        if (VolumeStates.has(volume, LocalVolumeProtocol.RESTORING) && isOnNode(volume, node)) {
+            Optional<String> result = findResult(volume, node.orElseThrow());
+            return result.equals(Optional.of(LocalVolumeProtocol.RESTORED))
+                    ? new Step.ConfirmCreation()
+                    : request(LocalVolumeProtocol.RESTORE, result);
+        }
         return new Step.None();
     }
 
@@ -107,6 +113,7 @@ final class LocalVolumePlan {
                 result.filter(
                         text ->
                                 !text.equals(LocalVolumeProtocol.CREATED)
+                                        && !text.equals(LocalVolumeProtocol.RESTORED)
                                         && !text.equals(LocalVolumeProtocol.REMOVED)));
     }
 

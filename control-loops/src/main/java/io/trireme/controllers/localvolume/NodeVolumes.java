@@ -28,7 +28,7 @@ record NodeVolumes(LeaderTerm term) {
         for (PersistentVolume volume : volumes) {
             Step step = LocalVolumePlan.next(volume, node);
             if (step instanceof Step.Request(var request, var _)) {
-                (request.equals(LocalVolumeProtocol.CREATE) ? creations : removals)
+                (request.equals(LocalVolumeProtocol.REMOVE) ? removals : creations)
                         .put(volume.getMetadata().getName(), request);
             }
             try {
@@ -53,9 +53,9 @@ record NodeVolumes(LeaderTerm term) {
             case Step.None() -> {}
             case Step.Request(var request, var error) -> {
                 String reason =
-                        request.equals(LocalVolumeProtocol.CREATE)
-                                ? "ProvisioningFailed"
-                                : "VolumeFailedDelete";
+                        request.equals(LocalVolumeProtocol.REMOVE)
+                                ? "VolumeFailedDelete"
+                                : "ProvisioningFailed";
                 error.ifPresent(message -> term.events().warning(volume, reason, message));
             }
             case Step.Stuck(var problem) ->
@@ -64,6 +64,7 @@ record NodeVolumes(LeaderTerm term) {
             case Step.ConfirmCreation() -> {
                 PersistentVolume created = ObjectCodec.copy(volume);
                 created.getMetadata().getAnnotations().remove(LocalVolumeProtocol.CREATING);
+                created.getMetadata().getAnnotations().remove(LocalVolumeProtocol.RESTORING);
                 var _ = client.update(created);
             }
             case Step.RemoveFinalizer() -> {

@@ -40,6 +40,10 @@ final class LocalVolumePlanTest {
                     Bound    | Delete | creating            |         | Request[request=Create, error=Optional.empty]
                     Bound    | Delete | creating            | full    | Request[request=Create, error=Optional[full]]
                     Bound    | Delete | creating            | Created | ConfirmCreation
+                    Bound    | Delete | restoring           | Removed | Request[request=Restore, error=Optional.empty]
+                    Bound    | Delete | restoring           | gone    | Request[request=Restore, error=Optional[gone]]
+                    Bound    | Delete | restoring           | Restored | ConfirmCreation
+                    Released | Delete | deleted restoring   | Restored | Request[request=Remove, error=Optional.empty]
                     Bound    | Delete | live                |         | None
                     Bound    | Delete | deleted             |         | None
                     Pending  | Delete | deleted             |         | None
@@ -66,6 +70,9 @@ final class LocalVolumePlanTest {
                 .setDeletionTimestamp(facts.contains("deleted") ? "2030-01-01T00:00:00Z" : null);
         if (!facts.contains("creating")) {
             volume.getMetadata().getAnnotations().remove(LocalVolumeProtocol.CREATING);
+        }
+        if (facts.contains("restoring")) {
+            volume.getMetadata().getAnnotations().put(LocalVolumeProtocol.RESTORING, "true");
         }
         if (facts.contains("unprotected")) {
             volume.getMetadata().setFinalizers(List.of("other"));

@@ -152,6 +152,12 @@ final class AgentOptions {
     private Path localVolumesDirectory = Path.of("/var/lib/trireme-volumes");
 
     @Option(
+            names = "--local-volumes-retention",
+            paramLabel = "DURATION",
+            description = "how long a deleted local volume's data is kept for undelete" + DEFAULT)
+    private String localVolumesRetention = "24h";
+
+    @Option(
             names = "--cluster-dns",
             paramLabel = "IP",
             description = "the pods' name server (default: the tenth address of the Service range)")
@@ -205,6 +211,7 @@ final class AgentOptions {
                         cloud.config()),
                 cniConfigDirectory.toAbsolutePath(),
                 localVolumesDirectory,
+                KubeletPolicyOptions.duration("--local-volumes-retention", localVolumesRetention),
                 new AgentConfig.DnsSettings(
                         Optional.ofNullable(clusterDns).map(text -> address("--cluster-dns", text)),
                         clusterDomain,

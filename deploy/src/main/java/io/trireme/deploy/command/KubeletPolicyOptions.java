@@ -186,7 +186,7 @@ final class KubeletPolicyOptions {
         return new Amounts(amounts);
     }
 
-    private static Duration duration(String option, String text) {
+    static Duration duration(String option, String text) {
         return Durations.parse(text)
                 .filter(duration -> !duration.isNegative())
                 .orElseThrow(

@@ -234,6 +234,7 @@ public final class Agent implements AutoCloseable {
         add(
                 LocalVolumeDirectories.open(
                         config.localVolumesDirectory(),
+                        config.localVolumesRetention(),
                         kubeletConfig.rootDirectory().resolve("pods"),
                         node));
         var certificate = add(ServingCertificate.open(node, directory, cluster.servers()));

@@ -8,6 +8,7 @@ import io.trireme.node.proxy.ProxyPorts;
 
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.function.Function;
  * @param dataDirectory holds the node's credentials and its pods' volumes
  * @param nodeAddresses the node's InternalIPs, the primary one first
  * @param localVolumesDirectory holds the volumes of the built-in local provisioner
+ * @param localVolumesRetention how long the data of a deleted one is kept
  */
 public record AgentConfig(
         JoinConfig join,
@@ -32,6 +34,7 @@ public record AgentConfig(
         KubeletSettings kubelet,
         Path cniConfigDirectory,
         Path localVolumesDirectory,
+        Duration localVolumesRetention,
         DnsSettings dns,
         ProxyPorts proxyPorts,
         Set<Part> disabled) {

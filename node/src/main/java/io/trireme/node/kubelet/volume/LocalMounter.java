@@ -76,6 +76,7 @@ record LocalMounter(PodVolume use, BoundClaim bound) implements Mounter {
         var deadline =
                 Deadline.in(
                         annotations.containsKey(LocalVolumeProtocol.CREATING)
+                                        || annotations.containsKey(LocalVolumeProtocol.RESTORING)
                                 ? CREATION_WAIT
                                 : Duration.ZERO);
         while (true) {

@@ -4,6 +4,8 @@ import static io.trireme.api.volume.LocalVolumeProtocol.CREATE;
 import static io.trireme.api.volume.LocalVolumeProtocol.CREATED;
 import static io.trireme.api.volume.LocalVolumeProtocol.REMOVE;
 import static io.trireme.api.volume.LocalVolumeProtocol.REMOVED;
+import static io.trireme.api.volume.LocalVolumeProtocol.RESTORE;
+import static io.trireme.api.volume.LocalVolumeProtocol.RESTORED;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -14,7 +16,6 @@ import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
-import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
 import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
@@ -38,13 +39,18 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * The node's part of the local provisioner: it creates and removes the directories that the Node's
- * annotation requests ({@link LocalVolumeProtocol}), and touches no others.
+ * annotation requests ({@link LocalVolumeProtocol}), and touches no others. A removed directory is
+ * first kept among the {@link DeletedVolumes}.
  */
 public final class LocalVolumeDirectories implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LocalVolumeDirectories.class);
     private static final Duration RETRY = Duration.ofSeconds(2);
     private static final Duration RESYNC_PERIOD = Duration.ofMinutes(10);
 
+    /** How often free space is checked while deleted volumes are kept. */
+    private static final Duration PURGE_PERIOD = Duration.ofSeconds(5);
+
+    private final DeletedVolumes deleted;
     private final Path directory;
     private final Path podsDirectory;
     private final ObjectKey key;
@@ -56,9 +62,14 @@ public final class LocalVolumeDirectories implements AutoCloseable {
     /** Removal has its own thread, since a large volume takes minutes. */
     private final Wakeup remover = new Wakeup();
 
+    /** Purging has its own thread, since it must go on while the API is unreachable. */
+    private final Wakeup purger = new Wakeup();
+
     private final Map<String, String> results = new ConcurrentSkipListMap<>();
 
-    private LocalVolumeDirectories(Path directory, Path podsDirectory, NodeContext context) {
+    private LocalVolumeDirectories(
+            Path directory, Duration retention, Path podsDirectory, NodeContext context) {
+        this.deleted = new DeletedVolumes(directory, retention, context.clock());
         this.directory = directory;
         this.podsDirectory = podsDirectory;
         this.key = ObjectKey.clusterScoped(context.nodeName());
@@ -72,27 +83,20 @@ public final class LocalVolumeDirectories implements AutoCloseable {
 
     /**
      * @param directory absolute; it is created with the first volume
+     * @param retention how long the data of a deleted volume is kept
      */
     public static LocalVolumeDirectories open(
-            Path directory, Path podsDirectory, NodeContext context) {
-        var volumes = new LocalVolumeDirectories(directory, podsDirectory, context);
+            Path directory, Duration retention, Path podsDirectory, NodeContext context) {
+        var volumes = new LocalVolumeDirectories(directory, retention, podsDirectory, context);
         volumes.start("local-volume-creator", volumes.creator, volumes::createAndReport);
         volumes.start("local-volume-remover", volumes.remover, volumes::removeRequested);
+        volumes.start("local-volume-purger", volumes.purger, volumes::purge);
         return volumes;
     }
 
-    private void start(String name, Wakeup wakeup, RestartingThread.Work step) {
+    private void start(String name, Wakeup wakeup, PeriodicTask.Step step) {
         informer.addHandler(new NodeChanges(wakeup));
-        tasks.start(
-                name,
-                () ->
-                        PeriodicTask.repeat(
-                                () -> {
-                                    step.run();
-                                    return RESYNC_PERIOD;
-                                },
-                                RETRY,
-                                wakeup));
+        tasks.start(name, () -> PeriodicTask.repeat(step, RETRY, wakeup));
     }
 
     private static Map<String, String> requests(Node node) {
@@ -116,25 +120,39 @@ public final class LocalVolumeDirectories implements AutoCloseable {
                 .toList();
     }
 
-    private void createAndReport() throws InterruptedException {
+    private Duration createAndReport() throws IOException, InterruptedException {
         for (String volume : pending(CREATE, CREATED)) {
             attempt(volume, CREATED, creator, () -> create(volume));
+        }
+        for (String volume : pending(RESTORE, RESTORED)) {
+            attempt(volume, RESTORED, creator, () -> deleted.restore(volume));
         }
         Optional<Node> node = informer.find(key);
         if (node.isPresent()) {
             results.keySet().retainAll(requests(node.get()).keySet());
             report(node.get().getMetadata());
         }
+        return RESYNC_PERIOD;
     }
 
-    private void removeRequested() throws InterruptedException {
+    private Duration removeRequested() throws IOException, InterruptedException {
         for (String volume : pending(REMOVE, REMOVED)) {
             // The cache may be behind a request that has been withdrawn.
             if (REMOVE.equals(requests(nodes.require(key)).get(volume))) {
                 attempt(volume, REMOVED, remover, () -> remove(volume));
                 creator.signal();
+                purger.signal();
             }
         }
+        return RESYNC_PERIOD;
+    }
+
+    private Duration purge() throws IOException, InterruptedException {
+        // A stopping agent need not wait: the next start finishes an abandoned purge.
+        while (Blocking.read(deleted::purgeOldest)) {
+            creator.signal();
+        }
+        return Blocking.read(deleted::isEmpty) ? RESYNC_PERIOD : PURGE_PERIOD;
     }
 
     private void attempt(String volume, String success, Wakeup loop, Blocking.Action action) {
@@ -174,17 +192,13 @@ public final class LocalVolumeDirectories implements AutoCloseable {
         if (!LocalMounter.mountPoints(podsDirectory, volume).isEmpty()) {
             throw new IOException("a pod on the node still has the volume mounted");
         }
-        if (Files.notExists(directory)) {
-            return;
-        }
-        try (var root = Descriptor.openTrusted(FileName.of(directory.toString()));
-                var parent = root.openDirectory(FileName.CURRENT)) {
-            TreeRemoval.remove(parent, FileName.entry(volume));
-            parent.sync();
-        }
+        deleted.add(volume);
     }
 
-    private void report(ObjectMeta stored) throws InterruptedException {
+    private void report(ObjectMeta stored) throws IOException, InterruptedException {
+        // The results come first, so that a volume that is reported as removed is also listed.
+        String reported = LocalVolumeProtocol.format(results);
+        String kept = LocalVolumeProtocol.format(Blocking.read(deleted::expiries));
         var patch = JsonNodeFactory.instance.objectNode();
         if (!"true".equals(stored.getLabels().get(LocalVolumeProtocol.LABEL))) {
             patch.withObject("/metadata/labels").put(LocalVolumeProtocol.LABEL, "true");
@@ -193,7 +207,9 @@ public final class LocalVolumeDirectories implements AutoCloseable {
                         LocalVolumeProtocol.DIRECTORY,
                         directory.toString(),
                         LocalVolumeProtocol.RESULTS,
-                        LocalVolumeProtocol.format(results))
+                        reported,
+                        LocalVolumeProtocol.DELETED,
+                        kept)
                 .forEach(
                         (annotation, value) -> {
                             if (!stored.getAnnotations()

@@ -23,10 +23,13 @@ import io.trireme.node.linux.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Local and hostPath PersistentVolumes, and the node's part of the local provisioner. */
 final class LocalVolumeScenarios implements AutoCloseable {
@@ -187,7 +190,78 @@ final class LocalVolumeScenarios implements AutoCloseable {
     }
 
     private LocalVolumeDirectories openDirectories() {
-        return LocalVolumeDirectories.open(data, node.kubelet.resolve("pods"), node.context);
+        return openDirectories(Duration.ZERO);
+    }
+
+    private LocalVolumeDirectories openDirectories(Duration retention) {
+        return LocalVolumeDirectories.open(
+                data, retention, node.kubelet.resolve("pods"), node.context);
+    }
+
+    private Set<String> reportedAsKept() throws InterruptedException {
+        return LocalVolumeProtocol.parse(
+                        node.node().getMetadata().getAnnotations(), LocalVolumeProtocol.DELETED)
+                .keySet();
+    }
+
+    private void mountSmallDisk() throws InterruptedException {
+        commands.run("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", data.toString());
+    }
+
+    public void deletedVolumeComesBackAfterARestartButNeverEmpty() throws Exception {
+        mountSmallDisk();
+        Path file = Files.createDirectory(data.resolve("pvc-1")).resolve("f");
+        Files.writeString(file, "kept");
+        request("pvc-1=Remove");
+        try (var _ = openDirectories(Duration.ofHours(1))) {
+            awaitResults("pvc-1=Removed");
+            assertFalse(Files.exists(file));
+            assertEquals(Set.of("pvc-1"), reportedAsKept());
+            request("pvc-1=Restore\npvc-2=Restore");
+            awaitResults("pvc-1=Restored\npvc-2=the node no longer has the data");
+            request("pvc-1=Remove");
+            awaitResults("pvc-1=Removed");
+        }
+
+        try (var _ = openDirectories(Duration.ofHours(1))) {
+            request("pvc-1=Restore");
+            awaitResults("pvc-1=Restored");
+        }
+
+        assertEquals("kept", Files.readString(file));
+        assertEquals(Set.of(), reportedAsKept());
+        assertFalse(Files.exists(data.resolve("pvc-2")));
+    }
+
+    public void deletedVolumesArePurgedOldestFirstWhenExpiredOrTheDiskIsShort() throws Exception {
+        mountSmallDisk();
+        var now = new AtomicReference<>(Instant.parse("2030-01-01T00:00:00Z"));
+        var deleted = new DeletedVolumes(data, Duration.ofHours(3), now::get);
+        for (String volume : List.of("pvc-3", "pvc-2", "pvc-1")) {
+            Files.write(
+                    Files.createDirectory(data.resolve(volume)).resolve("f"), new byte[200_000]);
+            assertFalse(deleted.purgeOldest());
+            deleted.add(volume);
+            now.updateAndGet(time -> time.plus(Duration.ofHours(1)));
+        }
+
+        assertTrue(deleted.purgeOldest());
+        assertFalse(deleted.purgeOldest());
+        assertEquals(List.of("pvc-1", "pvc-2"), List.copyOf(deleted.expiries().keySet()));
+
+        Files.write(data.resolve("other"), new byte[500_000]);
+        assertTrue(deleted.purgeOldest());
+        assertFalse(deleted.purgeOldest());
+        assertEquals(Map.of("pvc-1", "2030-01-01T05:00:00Z"), deleted.expiries());
+    }
+
+    public void interruptedPurgeIsFinishedAndNeverRestored() throws Exception {
+        Files.createFile(Files.createDirectory(data.resolve(".deleted-0-pvc-1")).resolve("half"));
+        var deleted = new DeletedVolumes(data, Duration.ofDays(100_000), node.context.clock());
+
+        assertThrows(IOException.class, () -> deleted.restore("pvc-1"));
+        assertTrue(deleted.purgeOldest());
+        assertTrue(deleted.isEmpty());
     }
 
     public void directoryIsRemovedOnlyOnRequestAndWhenNoPodHasIt() throws Exception {
