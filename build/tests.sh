@@ -38,10 +38,16 @@ need_test_programs() {
 need_add_on_programs() {
   need curl "tests call an Ingress with it" curl
   need_without_service docker-registry "tests pull images from it" docker-registry
-  PATH=$PATH:$PWD/target/tools/traefik/bin
-  if command -v traefik >/dev/null; then return 0; fi
-  command -v micromamba >/dev/null || fail "traefik is missing; put it on the PATH, or install micromamba"
-  micromamba create -q -y -p "$PWD/target/tools/traefik" -c conda-forge traefik
+  need_from_conda_forge traefik traefik
+  need_from_conda_forge helm kubernetes-helm
+}
+
+# need_from_conda_forge PROGRAM PACKAGE
+need_from_conda_forge() {
+  PATH=$PATH:$PWD/target/tools/$1/bin
+  if command -v "$1" >/dev/null; then return 0; fi
+  command -v micromamba >/dev/null || fail "$1 is missing; put it on the PATH, or install micromamba"
+  micromamba create -q -y -p "$PWD/target/tools/$1" -c conda-forge "$2"
 }
 
 lint() {

@@ -9,6 +9,7 @@ import io.trireme.deploy.command.ConsoleCommand;
 import io.trireme.deploy.command.DownCommand;
 import io.trireme.deploy.command.ExplainCommand;
 import io.trireme.deploy.command.HaproxyCommand;
+import io.trireme.deploy.command.HistoryCommand;
 import io.trireme.deploy.command.HollowNodesCommand;
 import io.trireme.deploy.command.ImageCommand;
 import io.trireme.deploy.command.InitCommand;
@@ -26,6 +27,7 @@ import io.trireme.deploy.command.StoreCommand;
 import io.trireme.deploy.command.SupportBundleCommand;
 import io.trireme.deploy.command.TokenCommand;
 import io.trireme.deploy.command.TrainingLoadCommand;
+import io.trireme.deploy.command.UndeleteCommand;
 import io.trireme.deploy.command.UpCommand;
 import io.trireme.deploy.command.UpgradeCommand;
 import io.trireme.deploy.config.ConfigException;
@@ -56,6 +58,8 @@ import java.util.Arrays;
             StatusCommand.class,
             ConsoleCommand.class,
             ExplainCommand.class,
+            HistoryCommand.class,
+            UndeleteCommand.class,
             CheckCommand.class,
             ChaosCommand.class,
             DownCommand.class,

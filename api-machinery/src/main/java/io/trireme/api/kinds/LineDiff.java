@@ -11,7 +11,7 @@ import java.util.Map;
  * does it: the longest common run first, then what is on both sides of it. In long texts no run is
  * looked for in popular lines; they only lengthen one.
  */
-final class LineDiff {
+public final class LineDiff {
     private static final int CONTEXT = 3;
 
     /** Texts come from clients; what has more lines is not compared. */
@@ -45,7 +45,7 @@ final class LineDiff {
     }
 
     /** Empty if the texts are the same, or too long to be compared. */
-    static String of(List<String> before, List<String> after) {
+    public static String of(List<String> before, List<String> after) {
         if (before.size() > LINES_MAX || after.size() > LINES_MAX) {
             return "";
         }

@@ -112,6 +112,31 @@ final class ConsoleIT {
         }
     }
 
+    @Test
+    void historyShowsADeletedObjectWithItsDiffsAsText() throws Exception {
+        var kubectl = cluster.kubectl().inNamespace("default");
+        kubectl.run("create", "configmap", "menu", "--from-literal=soup=leek").requireSuccess();
+        kubectl.run("annotate", "configmap", "menu", "note=<b id=injected>").requireSuccess();
+        kubectl.run("delete", "configmap", "menu").requireSuccess();
+        try (var command = startConsole(cluster.servers().getFirst());
+                var browser = Browser.open(directory)) {
+            var window = browser.open(URI.create(printed(command, "Console:")));
+            window.awaitText(".banner", "History");
+
+            window.type("button[name=history]", Browser.ENTER);
+            window.type("input[name=namespace]", "default");
+            window.type("input[name=kind]", "cm" + Browser.ENTER);
+            window.awaitText("#changes tbody tr:first-child", "menu");
+            window.type("#changes tbody button", Browser.ENTER);
+
+            window.awaitText("#versions", "trireme undelete configmaps menu -n default");
+            window.awaitText("#versions", "Changed by kubectl-annotate");
+            window.awaitText("#versions .added", "note: <b id=injected>");
+            window.screenshot(SCREENSHOTS.resolve("history.png"));
+            assertEquals(List.of(), browser.errors());
+        }
+    }
+
     /** On a busy machine, the start of Chromium can cause an election. */
     private void restoreRaftLeader(String leader) throws IOException, InterruptedException {
         var state = cluster.awaitStatus(ClusterState::whole, LIMIT);

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiUnreachableException;
+import io.trireme.deploy.history.HistoryRoutes;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,8 @@ public final class ConsoleProxy implements AutoCloseable {
                     Duration.ofSeconds(2),
                     "/trireme/v1/events",
                     Duration.ofSeconds(20),
+                    HistoryRoutes.HISTORY,
+                    Duration.ofSeconds(70),
                     "/api/v1/nodes",
                     Duration.ofSeconds(150));
 

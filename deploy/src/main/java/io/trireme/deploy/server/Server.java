@@ -33,6 +33,7 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.console.ConsolePage;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.encryption.SecretsRoutes;
+import io.trireme.deploy.history.HistoryRoutes;
 import io.trireme.deploy.join.JoinRoutes;
 import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.loopback.LoopbackTransport;
@@ -201,6 +202,12 @@ public final class Server implements AutoCloseable {
         var system = new CompletableFuture<ApiClient>();
         var joins =
                 new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);
+        var history =
+                new HistoryRoutes(
+                        archive.history(),
+                        resources.catalog(),
+                        resources.reader(),
+                        resources.authorizer());
         var pool = new PoolRoute(config);
         // Before the API server, so that it closes after the clients have been sent away.
         var virtualIp = parts.add(ApiVirtualIp.open(config, random, metrics));
@@ -224,7 +231,9 @@ public final class Server implements AutoCloseable {
                                                         "trireme",
                                                         joins.before(
                                                                 monitoring.before(
-                                                                        pool.before(ownRoutes))))),
+                                                                        pool.before(
+                                                                                history.before(
+                                                                                        ownRoutes)))))),
                                         metrics,
                                         sources,
                                         clock,

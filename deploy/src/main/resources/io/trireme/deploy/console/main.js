@@ -2,6 +2,7 @@
 
 import { pageTime } from "./clock.js";
 import { patch } from "./dom.js";
+import { DEFAULT_FILTER, filterOf, openObject, search } from "./history.js";
 import { initialState } from "./model.js";
 import { pageOf } from "./page.js";
 import { Session } from "./session.js";
@@ -17,6 +18,7 @@ let state = initialState(proxied);
 /** @type {Session | null} */
 let session = null;
 let renderPending = false;
+const caller = { token: "", changed };
 
 function render() {
     renderPending = false;
@@ -48,6 +50,7 @@ function stored(action) {
 /** @param {string} token */
 function signIn(token) {
     const hasToken = token !== "";
+    caller.token = token;
     stored((storage) => storage.setItem(TOKEN_KEY, token));
     state = { ...initialState(proxied), hasToken };
     session = new Session(state, token, { changed, rejected: () => signOut(hasToken) });
@@ -59,6 +62,7 @@ function signIn(token) {
 function signOut(rejected) {
     session?.close();
     session = null;
+    caller.token = "";
     stored((storage) => storage.removeItem(TOKEN_KEY));
     state = { ...initialState(proxied), login: { rejected } };
     render();
@@ -68,6 +72,15 @@ function signOut(rejected) {
 /** @type {Record<string, (value: string) => void>} */
 const actions = {
     "sign-out": () => signOut(false),
+    history: () => {
+        state.history = state.history ? null : search(DEFAULT_FILTER, caller);
+    },
+    "history-object": (index) => {
+        const item = state.history?.list.value?.items[Number(index)];
+        if (state.history && item) {
+            openObject(state.history, item, caller);
+        }
+    },
     timeline: (seconds) => {
         state.timelineSeconds = Number(seconds);
     },
@@ -98,6 +111,11 @@ root.addEventListener("input", ({ target }) => {
 
 root.addEventListener("submit", (event) => {
     event.preventDefault();
+    if (state.history && event.target instanceof HTMLFormElement) {
+        state.history = search(filterOf(new FormData(event.target)), caller);
+        render();
+        return;
+    }
     const field = /** @type {HTMLInputElement} */ (document.getElementById("token"));
     const token = field.value.trim().replace(/^Bearer\s+/i, "");
     field.value = "";

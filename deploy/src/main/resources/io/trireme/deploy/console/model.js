@@ -95,6 +95,7 @@
  * @property {string} nodeFilter
  * @property {number} nodePage
  * @property {{name: string, object: NodeObject | null, failure: Failure | null} | null} openNode
+ * @property {import("./history.js").HistoryState | null} history present while that view is shown
  */
 
 /**
@@ -128,6 +129,7 @@ export function initialState(proxied) {
         nodeFilter: "",
         nodePage: 0,
         openNode: null,
+        history: null,
     };
 }
 

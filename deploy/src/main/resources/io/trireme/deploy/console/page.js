@@ -4,6 +4,7 @@ import { charts } from "./charts.js";
 import { facts, leaders, level, servers } from "./cluster.js";
 import { h } from "./dom.js";
 import { capitalized } from "./format.js";
+import { history } from "./history.js";
 import { snapshotOf } from "./model.js";
 import { nodes } from "./nodes.js";
 import { icon, placeholder, status } from "./parts.js";
@@ -25,6 +26,12 @@ export function pageOf(state, time) {
         };
     }
     const snapshot = snapshotOf(state.cluster, time);
+    if (state.history) {
+        return {
+            title: "History · Trireme",
+            children: [banner(state, snapshot), history(state.history, Date.now())],
+        };
+    }
     const right = "get /trireme/v1/cluster (ClusterRole trireme:operator)";
     const main = h(
         snapshot?.stale ? "main.stale" : "main",
@@ -62,6 +69,12 @@ function banner(state, snapshot) {
                 snapshot.stale
                     ? status("unknown", "Reconnecting…")
                     : status("good", `Live from ${snapshot.cluster.server}`),
+            ),
+        !state.login &&
+            h(
+                "button",
+                { type: "button", name: "history" },
+                state.history ? "Overview" : "History",
             ),
         state.hasToken && h("button", { type: "button", name: "sign-out" }, "Sign out"),
     );

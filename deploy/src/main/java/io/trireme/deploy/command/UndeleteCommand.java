@@ -1,0 +1,128 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.history.HistoryClient;
+import io.trireme.deploy.history.Undelete;
+import io.trireme.deploy.history.UndeletePlan;
+import io.trireme.deploy.pki.ApiAccess;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.Console;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** Prints the plan of an undelete, asks, and carries it out. */
+@Command(
+        name = "undelete",
+        description = {
+            "Brings back a deleted object, namespace or CRD with its contents.",
+            "It prints its plan and asks. It never overwrites, and can be run again."
+        },
+        mixinStandardHelpOptions = true)
+public final class UndeleteCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+
+    @Parameters(
+            arity = "1..2",
+            paramLabel = "KIND NAME",
+            hideParamSyntax = true,
+            description = "as kubectl takes them, such as namespace shop")
+    private List<String> target = List.of();
+
+    @Option(
+            names = {"-n", "--namespace"},
+            paramLabel = "NAME",
+            description = "the object's namespace (default: the kubeconfig's, or default)")
+    private Optional<String> namespace = Optional.empty();
+
+    @Option(
+            names = "--revision",
+            paramLabel = "N",
+            description =
+                    "undo the deletion that trireme history shows at this revision (default: the last)")
+    private long revision;
+
+    @Option(names = "--dry-run", description = "print the plan, and change nothing")
+    private boolean dryRun;
+
+    @Option(names = "--yes", description = "do not ask")
+    private boolean yes;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = TimeoutOption.Converter.class,
+            description =
+                    "how long to wait for a deletion to end, a webhook or a node (default: 2m)")
+    private Duration timeout = Duration.ofMinutes(2);
+
+    @Mixin private CallerOptions caller;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        var object = KindAndName.of(spec, target);
+        if (object.name().isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "expected KIND NAME; trireme history --deleted lists what was deleted");
+        }
+        if (revision < 0) {
+            throw new ParameterException(spec.commandLine(), "--revision must not be negative");
+        }
+        ApiAccess access = caller.access();
+        PrintWriter out = spec.commandLine().getOut();
+        try (var client = HistoryClient.open(access)) {
+            UndeletePlan plan =
+                    client.plan(
+                            object.kind(),
+                            namespace.orElse(access.namespace()),
+                            object.name(),
+                            revision);
+            var undelete = new Undelete(client, plan, out, timeout);
+            boolean work = undelete.preview(ZoneId.systemDefault());
+            if (dryRun) {
+                out.println("This is a dry run; nothing was changed.");
+            } else if (work) {
+                confirm();
+                undelete.run();
+                out.println("Done.");
+            } else {
+                undelete.requireComplete();
+                out.println("Nothing to do.");
+            }
+        }
+        out.flush();
+        return 0;
+    }
+
+    private void confirm() throws IOException {
+        if (yes) {
+            return;
+        }
+        String reply =
+                Optional.ofNullable(System.console())
+                        .filter(Console::isTerminal)
+                        .orElseThrow(
+                                () ->
+                                        new ParameterException(
+                                                spec.commandLine(),
+                                                "there is no terminal to confirm this on; pass --yes"))
+                        .readLine("Bring these back? [y/N] ");
+        if (reply == null
+                || !List.of("y", "yes").contains(reply.strip().toLowerCase(Locale.ROOT))) {
+            throw new IOException("not confirmed; nothing was changed");
+        }
+    }
+}

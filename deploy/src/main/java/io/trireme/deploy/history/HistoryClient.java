@@ -1,0 +1,169 @@
+package io.trireme.deploy.history;
+
+import io.trireme.api.codec.Json;
+import io.trireme.api.status.ApiStatus;
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClient;
+import io.trireme.client.ApiClientException;
+import io.trireme.client.ApiResponse;
+import io.trireme.client.ApiTransport;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.json.StatusReader;
+import io.trireme.deploy.pki.ApiAccess;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The calls of {@code trireme history} and {@code trireme undelete}, made as the user. */
+public final class HistoryClient implements AutoCloseable {
+    /** The field manager of an object until its undelete is finished. */
+    static final String MANAGER = "trireme-undelete";
+
+    /** A server ends a request after a minute. */
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(70);
+
+    private final ApiTransport transport;
+    private final Optional<String> token;
+
+    public HistoryClient(ApiTransport transport, Optional<String> token) {
+        this.transport = transport;
+        this.token = token;
+    }
+
+    public static HistoryClient open(ApiAccess access) {
+        var config =
+                HttpTransportConfig.of(List.of(access.server()), access.tls())
+                        .withLimits(Duration.ofSeconds(5), CALL_LIMIT, CALL_LIMIT);
+        return new HistoryClient(new HttpTransport(config), access.token());
+    }
+
+    public ObjectHistory versions(HistoryQuery query, boolean showSecrets)
+            throws IOException, InterruptedException {
+        return read(
+                (showSecrets ? HistoryRoutes.WITH_SECRETS : HistoryRoutes.HISTORY)
+                        + "?"
+                        + query.encoded(),
+                ObjectHistory.class);
+    }
+
+    public ChangeList list(HistoryQuery query) throws IOException, InterruptedException {
+        return read(HistoryRoutes.HISTORY + "?" + query.encoded(), ChangeList.class);
+    }
+
+    /**
+     * Returns the plan with the steps of all pages.
+     *
+     * @param revision selects the last deletion that began at or before it; 0 for the last of all
+     */
+    public UndeletePlan plan(String kind, String namespace, String name, long revision)
+            throws IOException, InterruptedException {
+        String target =
+                HistoryRoutes.UNDELETE_PLAN
+                        + "?"
+                        + new HistoryQuery(kind, namespace, name, Instant.EPOCH, false, 1).encoded()
+                        + "&revision=";
+        UndeletePlan first = read(target + revision, UndeletePlan.class);
+        var steps = new ArrayList<>(first.steps());
+        while (steps.size() < first.total()) {
+            UndeletePlan page =
+                    read(target + first.revision() + "&from=" + steps.size(), UndeletePlan.class);
+            if (page.total() != first.total()
+                    || page.revision() != first.revision()
+                    || page.steps().isEmpty()) {
+                throw new IOException("the plan changed while it was read; run the command again");
+            }
+            steps.addAll(page.steps());
+        }
+        return new UndeletePlan(
+                first.target(),
+                first.revision(),
+                first.time(),
+                first.notes(),
+                steps,
+                first.total(),
+                first.left(),
+                first.complete());
+    }
+
+    private <T> T read(String target, Class<T> type) throws IOException, InterruptedException {
+        try {
+            return JsonMapper.shared().treeToValue(send(ApiCall.get(target)), type);
+        } catch (ApiClientException e) {
+            throw new IOException(HistoryText.printable(e.getMessage()), e);
+        }
+    }
+
+    Optional<JsonNode> find(String path) throws InterruptedException {
+        try {
+            return Optional.of(send(ApiCall.get(path)));
+        } catch (ApiClientException e) {
+            if (e.isNotFound()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    JsonNode create(String objectPath, JsonNode object) throws InterruptedException {
+        return write(
+                "POST",
+                objectPath.substring(0, objectPath.lastIndexOf('/')),
+                "application/json",
+                object);
+    }
+
+    /** Sends a merge patch that applies only to the version that was read. */
+    JsonNode patch(String path, JsonNode read, ObjectNode patch) throws InterruptedException {
+        patch.withObject("/metadata").set("resourceVersion", read.at("/metadata/resourceVersion"));
+        return write("PATCH", path, "application/merge-patch+json", patch);
+    }
+
+    private JsonNode write(String method, String path, String type, JsonNode body)
+            throws InterruptedException {
+        var headers = new TreeMap<>(Map.of("accept", "application/json", "content-type", type));
+        return send(
+                new ApiCall(method, path + "?fieldManager=" + MANAGER, headers, Json.write(body)));
+    }
+
+    /**
+     * @throws ApiClientException also if no response arrives, then with the code 504
+     */
+    private JsonNode send(ApiCall call) throws InterruptedException {
+        ApiResponse response;
+        try {
+            response =
+                    new ApiClient(transport)
+                            .call(
+                                    token.map(
+                                                    one ->
+                                                            call.withHeader(
+                                                                    "authorization",
+                                                                    "Bearer " + one))
+                                            .orElse(call));
+        } catch (ApiUnreachableException e) {
+            throw new ApiClientException(ApiStatus.bare(504, "Timeout", e.getMessage()));
+        }
+        if (!response.success()) {
+            throw new ApiClientException(
+                    StatusReader.read(response.status(), response.headers(), response.body()));
+        }
+        return Json.parse(response.body());
+    }
+
+    @Override
+    public void close() {
+        transport.close();
+    }
+}

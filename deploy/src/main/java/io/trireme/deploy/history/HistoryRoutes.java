@@ -1,0 +1,124 @@
+package io.trireme.deploy.history;
+
+import io.trireme.api.status.ApiStatus;
+import io.trireme.api.status.ApiStatusException;
+import io.trireme.apiserver.ApiHandler;
+import io.trireme.apiserver.ApiReply;
+import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.HttpHeaders;
+import io.trireme.apiserver.ObjectReader;
+import io.trireme.apiserver.ResourceCatalog;
+import io.trireme.apiserver.User;
+import io.trireme.apiserver.rbac.Attributes;
+import io.trireme.apiserver.rbac.Authorizer;
+import io.trireme.deploy.archive.ChangeHistory;
+import io.trireme.store.Revision;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * The routes below {@code /trireme/v1/history}. The request chain has authorized the path, and
+ * {@link Permissions} guards each object. The routes that return Secrets' values have paths of
+ * their own, which audit policies can name and {@code trireme console} does not forward.
+ */
+public final class HistoryRoutes {
+    public static final String HISTORY = "/trireme/v1/history";
+    static final String WITH_SECRETS = "/trireme/v1/history/with-secrets";
+    static final String UNDELETE_PLAN = "/trireme/v1/history/undelete-plan";
+
+    /** Each read decompresses much of the archive. */
+    private static final int READS_MAX = 2;
+
+    private static final Duration TURN_LIMIT = Duration.ofSeconds(10);
+
+    private final ChangeHistory history;
+    private final ResourceCatalog catalog;
+    private final ObjectReader objects;
+    private final Predicate<Attributes> authorizer;
+    private final Semaphore reads = new Semaphore(READS_MAX, true);
+
+    public HistoryRoutes(
+            ChangeHistory history,
+            ResourceCatalog catalog,
+            ObjectReader objects,
+            Authorizer authorizer) {
+        this.history = history;
+        this.catalog = catalog;
+        this.objects = objects;
+        this.authorizer = request -> authorizer.decide(request).allowed();
+    }
+
+    /** Returns a handler that passes all other paths on. */
+    public ApiHandler before(ApiHandler otherPaths) {
+        return (request, info, user) ->
+                List.of(HISTORY, WITH_SECRETS, UNDELETE_PLAN).contains(request.path())
+                        ? handle(request, user)
+                        : otherPaths.handle(request, info, user);
+    }
+
+    private ApiReply handle(ApiRequest request, User user) throws InterruptedException {
+        if (!request.method().equals("GET")) {
+            throw new ApiStatusException(ApiStatus.methodNotAllowed());
+        }
+        var query = HistoryQuery.parse(request.query());
+        if (!reads.tryAcquire(TURN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+            throw new ApiStatusException(
+                    ApiStatus.tooManyRequests(
+                            "too many reads of the history are running; try again later"));
+        }
+        try {
+            return new ApiReply.Full(
+                    200,
+                    HttpHeaders.of("Content-Type", "application/json")
+                            .and("Cache-Control", "no-store"),
+                    JsonMapper.shared()
+                            .writeValueAsBytes(
+                                    read(request, query, new Permissions(authorizer, user))));
+        } catch (IOException e) {
+            throw new ApiStatusException(
+                    ApiStatus.unavailable("cannot read the archive: " + e.getMessage()));
+        } finally {
+            reads.release();
+        }
+    }
+
+    private Object read(ApiRequest request, HistoryQuery query, Permissions permissions)
+            throws IOException {
+        var kinds = new Kinds(catalog.definitions(), history);
+        Optional<Kinds.Kind> kind =
+                query.kind().isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(kinds.require(query.kind()));
+        var reader = new HistoryReader(history, permissions);
+        boolean plan = request.path().equals(UNDELETE_PLAN);
+        if (query.name().isEmpty()) {
+            if (plan) {
+                throw new ApiStatusException(
+                        ApiStatus.badRequest("a plan needs a kind and a name"));
+            }
+            return reader.list(kind, query);
+        }
+        ObjectId object =
+                kind.orElseThrow()
+                        .object(
+                                query.namespace().isEmpty() ? "default" : query.namespace(),
+                                query.name());
+        if (!plan) {
+            return reader.versions(object, query, request.path().equals(WITH_SECRETS));
+        }
+        long revision = HistoryQuery.number(request.query(), "revision", 0);
+        return new UndeletePlanner(history, kinds, permissions, objects)
+                .plan(
+                        object,
+                        revision == 0 ? Revision.MAX : new Revision(revision),
+                        HistoryQuery.number(request.query(), "from", 0));
+    }
+}

@@ -1,0 +1,422 @@
+package io.trireme.deploy;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.api.codec.Json;
+import io.trireme.api.codec.YamlTrees;
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClient;
+import io.trireme.client.ApiResponse;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.embedded.EmbeddedControlPlane;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** {@code trireme history} and {@code trireme undelete} against a server with its controllers. */
+final class UndeleteIT {
+    private static final String NAMESPACES = "/api/v1/namespaces";
+    private static final String CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+    private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1";
+    private static final String CONTAINERS = "containers: [{name: c, image: i}]";
+
+    private static EmbeddedControlPlane kubernetes;
+    private static HttpTransport transport;
+
+    @BeforeAll
+    static void open() throws Exception {
+        kubernetes = EmbeddedControlPlane.open(List.of("--archive-retention=1h"));
+        var tls = TlsContexts.mutual(kubernetes.ca(), kubernetes.certificate(), kubernetes.key());
+        transport = new HttpTransport(HttpTransportConfig.of(List.of(kubernetes.address()), tls));
+        eventually(() -> transport.call(ApiCall.get("/trireme/v1/history")).success());
+    }
+
+    @AfterAll
+    static void close() {
+        transport.close();
+        kubernetes.close();
+    }
+
+    @Test
+    void namespaceComesBackAsItWasBeforeItsDeletionBegan() throws Exception {
+        String core = namespace("shop");
+        String web = "/apis/apps/v1/namespaces/shop/deployments/web";
+        String deployment =
+                "{apiVersion: apps/v1, kind: Deployment, spec: {replicas: %d, selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {%s}}}}";
+        apply(web, deployment.formatted(1, CONTAINERS));
+        post(
+                core + "/configmaps",
+                "{metadata: {name: owned, ownerReferences: [%s]}}"
+                        .formatted(reference(web, false)));
+        post(core + "/configmaps", "{metadata: {name: earlier}}");
+        delete(core + "/configmaps/earlier");
+        JsonNode service =
+                post(
+                        core + "/services",
+                        "{metadata: {name: web}, spec: {type: NodePort, selector: {a: b}, ports: [{port: 80}]}}");
+        patch(core + "/serviceaccounts/default", "{imagePullSecrets: [{name: registry}]}");
+        post(
+                core + "/secrets",
+                "{metadata: {name: token, annotations: {kubernetes.io/service-account.name: default}}, type: kubernetes.io/service-account-token}");
+        eventually(() -> get(core + "/secrets/token").path("data").has("token"));
+        JsonNode token = get(core + "/secrets/token").at("/data/token");
+        String job = finishedJob("shop");
+        JsonNode jobStatus = get(job).at("/status/conditions");
+        post(
+                core + "/resourcequotas",
+                "{metadata: {name: few}, spec: {hard: {count/deployments.apps: '1', secrets: '0'}}}");
+        eventually(() -> get(core + "/pods").path("items").size() == 1);
+        delete(core);
+
+        String plan = trireme(0, "undelete", "ns", "shop", "--dry-run");
+        assertTrue(get(core).isMissingNode());
+        trireme(0, "undelete", "namespace/shop", "--yes");
+
+        assertTrue(plan.contains("1 replicasets.apps: controllers create them again"), plan);
+        assertTrue(get(core + "/configmaps/earlier").isMissingNode());
+        assertEquals(uid(web), text(core + "/configmaps/owned", "/metadata/ownerReferences/0/uid"));
+        assertEquals(service.path("spec"), get(core + "/services/web").path("spec"));
+        assertEquals(
+                "registry", text(core + "/serviceaccounts/default", "/imagePullSecrets/0/name"));
+        assertEquals(jobStatus, get(job).at("/status/conditions"));
+        assertEquals("false", text(job, "/spec/suspend"));
+        eventually(() -> get(core + "/secrets/token").path("data").has("token"));
+        assertNotEquals(token, get(core + "/secrets/token").at("/data/token"));
+        assertTrue(trireme(0, "undelete", "ns", "shop").contains("Nothing to do."));
+        // The former field manager meets no conflict.
+        apply(web, deployment.formatted(2, CONTAINERS));
+        eventually(() -> get(core + "/pods?labelSelector=a").path("items").size() == 2);
+        assertEquals(2, get(core + "/pods").path("items").size());
+    }
+
+    /** Fails a Job before it has a pod. */
+    private static String finishedJob(String namespace) throws Exception {
+        String jobs = "/apis/batch/v1/namespaces/" + namespace + "/jobs";
+        post(
+                jobs,
+                "{metadata: {name: once}, spec: {suspend: true, template: {spec: {restartPolicy: Never, %s}}}}"
+                        .formatted(CONTAINERS));
+        eventually(() -> get(jobs + "/once").path("status").has("conditions"));
+        patch(
+                jobs + "/once/status",
+                "{status: {startTime: '2030-01-01T00:00:00Z', failed: 1, conditions: [{type: FailureTarget, status: 'True'}, {type: Failed, status: 'True'}]}}");
+        patch(jobs + "/once", "{spec: {suspend: false}}");
+        return jobs + "/once";
+    }
+
+    @Test
+    void definitionComesBackWithItsObjectsAndARejectedOneOnTheNextRun() throws Exception {
+        String core = namespace("zoo");
+        post(
+                CRDS,
+                """
+                metadata: {name: parrots.zoo.test}
+                spec:
+                  group: zoo.test
+                  scope: Namespaced
+                  names: {plural: parrots, kind: Parrot, shortNames: [pr]}
+                  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
+                """);
+        String parrots = "/apis/zoo.test/v1/namespaces/zoo/parrots";
+        eventually(() -> !get(parrots).isMissingNode());
+        post(
+                parrots,
+                "{apiVersion: zoo.test/v1, kind: Parrot, metadata: {name: polly}, status: {words: 3}}");
+        String owned =
+                "{metadata: {name: made, ownerReferences: ["
+                        + reference(parrots + "/polly", true)
+                        + "]}, data: {k: dg==}}";
+        post(core + "/secrets", owned);
+        post(core + "/configmaps", owned);
+        delete(CRDS + "/parrots.zoo.test");
+        // The garbage collector learns of a new kind only with its next discovery.
+        delete(core + "/secrets/made");
+        delete(core + "/configmaps/made");
+        post(
+                core + "/resourcequotas",
+                "{metadata: {name: none}, spec: {hard: {count/parrots.zoo.test: '0'}}}");
+
+        assertTrue(trireme(0, "history", "pr", "polly", "-n", "zoo").contains("-  words: 3"));
+        String first = trireme(1, "undelete", "crd", "parrots.zoo.test", "--yes", "--timeout=2s");
+        assertTrue(
+                first.contains("failed    parrots.zoo.test zoo/polly") && first.contains("quota"),
+                first);
+        delete(core + "/resourcequotas/none");
+        String second = trireme(0, "undelete", "crd", "parrots.zoo.test", "--yes");
+
+        assertTrue(second.contains("finish    secrets zoo/made"), second);
+        assertEquals("3", text(parrots + "/polly", "/status/words"));
+        assertEquals("dg==", text(core + "/secrets/made", "/data/k"));
+        assertEquals(
+                uid(parrots + "/polly"),
+                text(core + "/secrets/made", "/metadata/ownerReferences/0/uid"));
+        assertTrue(get(core + "/configmaps/made").isMissingNode());
+    }
+
+    @Test
+    void serviceGivesUpOnlyWhatIsTaken() throws Exception {
+        String services = namespace("ports") + "/services";
+        JsonNode old =
+                post(
+                                services,
+                                "{metadata: {name: a}, spec: {type: LoadBalancer, ports: [{name: a, port: 1}, {name: b, port: 2}]}}")
+                        .path("spec");
+        patch(services + "/a/status", "{status: {loadBalancer: {ingress: [{ip: 192.0.2.7}]}}}");
+        delete(services + "/a");
+        post(
+                services,
+                "{metadata: {name: b}, spec: {type: NodePort, clusterIP: %s, ports: [{port: 1, nodePort: %s}]}}"
+                        .formatted(old.path("clusterIP"), old.at("/ports/1/nodePort")));
+
+        String printed = trireme(0, "undelete", "svc", "a", "-n", "ports", "--yes");
+
+        JsonNode now = get(services + "/a").path("spec");
+        assertTrue(
+                printed.contains("clusterIP " + old.path("clusterIP").asString() + " is not free"),
+                printed);
+        assertEquals(old.at("/ports/0"), now.at("/ports/0"));
+        assertNotEquals(old.at("/ports/1"), now.at("/ports/1"));
+        assertEquals("192.0.2.7", text(services + "/a", "/status/loadBalancer/ingress/0/ip"));
+    }
+
+    @Test
+    void claimGetsTheVolumeThatOutlivedIt() throws Exception {
+        String claims = namespace("disk") + "/persistentvolumeclaims";
+        String volume = "/api/v1/persistentvolumes/kept";
+        post(
+                "/api/v1/persistentvolumes",
+                "{metadata: {name: kept}, spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /kept}}}");
+        post(
+                claims,
+                "{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}");
+        eventually(() -> text(claims + "/data", "/status/phase").equals("Bound"));
+        delete(claims + "/data");
+        eventually(() -> text(volume, "/status/phase").equals("Released"));
+
+        trireme(0, "undelete", "pvc", "data", "-n", "disk", "--yes");
+
+        eventually(() -> text(claims + "/data", "/status/phase").equals("Bound"));
+        assertEquals(uid(claims + "/data"), text(volume, "/spec/claimRef/uid"));
+    }
+
+    @Test
+    void nothingIsOverwrittenOrCreatedWhileItIsBeingDeleted() throws Exception {
+        String maps = namespace("twice") + "/configmaps";
+        post(maps, "{metadata: {name: a}, data: {k: first}}");
+        delete(maps + "/a");
+        post(maps, "{metadata: {name: a, finalizers: [test.io/hold]}, data: {k: second}}");
+
+        assertTrue(trireme(0, "undelete", "cm", "a", "-n", "twice", "--yes").contains("exists"));
+        send("DELETE", maps + "/a", "application/json", "{}");
+        assertTrue(
+                trireme(1, "undelete", "cm", "a", "-n", "twice", "--yes", "--timeout=1ms")
+                        .contains("[test.io/hold]; nothing was created"));
+        patch(maps + "/a", "{metadata: {finalizers: null}}");
+        var earlier =
+                Pattern.compile("--revision \\d+")
+                        .matcher(trireme(2, "undelete", "cm", "a", "-n", "twice"));
+        assertTrue(earlier.find());
+        trireme(
+                0,
+                "undelete",
+                "cm",
+                "a",
+                "-n",
+                "twice",
+                "--yes",
+                earlier.group().replace(' ', '='));
+
+        assertEquals("first", text(maps + "/a", "/data/k"));
+        assertTrue(
+                trireme(1, "undelete", "cm", "never", "--yes")
+                        .contains("no deletion of configmaps \"never\""));
+        assertTrue(trireme(1, "history", "parakeet", "a").contains("resource type \"parakeet\""));
+    }
+
+    @Test
+    void namespaceThatIsStillTerminatingComesBackOnceItIsGone() throws Exception {
+        String core = namespace("slow");
+        post(core + "/configmaps", "{metadata: {name: held, finalizers: [test.io/hold]}}");
+        send("DELETE", core, "application/json", "{}");
+        var command = new CommandRun();
+        var undelete =
+                new FutureTask<>(
+                        () ->
+                                command.run(
+                                        "undelete",
+                                        "ns",
+                                        "slow",
+                                        "--yes",
+                                        "--kubeconfig=" + kubernetes.kubeconfig()));
+
+        Thread.startVirtualThread(undelete);
+        eventually(() -> command.out.toString().contains("wait      configmaps slow/held"));
+        patch(core + "/configmaps/held", "{metadata: {finalizers: null}}");
+
+        assertEquals(0, undelete.get(), () -> command.out.toString() + command.err);
+        assertEquals("test.io/hold", text(core + "/configmaps/held", "/metadata/finalizers/0"));
+    }
+
+    @Test
+    void historyNeedsItsOwnVerbAndHidesSecrets() throws Exception {
+        String core = namespace("vault");
+        String secret = "{apiVersion: v1, kind: Secret, data: {k: %s}}";
+        apply(core + "/secrets/s", secret.formatted("b2xk"));
+        apply(core + "/secrets/s", secret.formatted("bmV3"));
+        post(core + "/configmaps", "{metadata: {name: c}}");
+        delete(core + "/secrets/s");
+        grant(
+                "operator",
+                "{nonResourceURLs: ['/trireme/v1/*'], verbs: [get]}, {apiGroups: [''], resources: [secrets, configmaps], verbs: [get, list]},"
+                        + " {apiGroups: [''], resources: [configmaps, serviceaccounts], verbs: [history]}");
+
+        String hidden = trireme(0, "history", "secret", "s", "-n", "vault");
+        assertTrue(
+                hidden.contains("changed by helm") && hidden.contains("+  k: (hidden, after)"),
+                hidden);
+        assertFalse(hidden.contains("b2xk") || hidden.contains("bmV3"), hidden);
+        assertTrue(
+                trireme(0, "history", "secret", "s", "-n", "vault", "--show-secrets")
+                        .contains("+  k: bmV3"));
+        assertTrue(
+                trireme(0, "history", "--deleted", "--since=1h", "-n", "vault")
+                        .matches("(?s).*deleted +secrets +vault +s\n"));
+        var operator = new ApiClient(transport).impersonating("operator");
+        for (String route : List.of("", "/with-secrets", "/undelete-plan")) {
+            assertEquals(
+                    403,
+                    operator.call(
+                                    ApiCall.get(
+                                            "/trireme/v1/history"
+                                                    + route
+                                                    + "?kind=secret&namespace=vault&name=s"))
+                            .status());
+        }
+        JsonNode list =
+                Json.parse(
+                        operator.call(ApiCall.get("/trireme/v1/history?namespace=vault")).body());
+        assertEquals(
+                Set.of("configmaps"),
+                Set.copyOf(list.path("items").findValuesAsString("resource")));
+        assertTrue(list.path("filtered").asBoolean());
+    }
+
+    private static void grant(String user, String rules) throws Exception {
+        post(RBAC + "/clusterroles", "{metadata: {name: %s}, rules: [%s]}".formatted(user, rules));
+        post(
+                RBAC + "/clusterrolebindings",
+                "{metadata: {name: %1$s}, roleRef: {kind: ClusterRole, name: %1$s}, subjects: [{kind: User, name: %1$s}]}"
+                        .formatted(user));
+        eventually(
+                () ->
+                        new ApiClient(transport)
+                                .impersonating(user)
+                                .call(ApiCall.get("/trireme/v1/history"))
+                                .success());
+    }
+
+    /** Runs a command, which must end with the code, and returns all that it printed. */
+    private static String trireme(int code, String... arguments) {
+        var command = new CommandRun();
+        int exit =
+                command.run(
+                        Stream.concat(
+                                        Stream.of(arguments),
+                                        Stream.of("--kubeconfig=" + kubernetes.kubeconfig()))
+                                .toArray(String[]::new));
+        String printed = command.out.toString() + command.err;
+        assertEquals(code, exit, printed);
+        return printed;
+    }
+
+    private static String namespace(String name) throws Exception {
+        post(NAMESPACES, "{metadata: {name: " + name + "}}");
+        eventually(
+                () -> !get(NAMESPACES + "/" + name + "/serviceaccounts/default").isMissingNode());
+        return NAMESPACES + "/" + name;
+    }
+
+    private static String reference(String path, boolean controller) throws Exception {
+        return "{apiVersion: %s, kind: %s, name: %s, uid: '%s', controller: %b}"
+                .formatted(
+                        text(path, "/apiVersion"),
+                        text(path, "/kind"),
+                        text(path, "/metadata/name"),
+                        uid(path),
+                        controller);
+    }
+
+    private static String uid(String path) throws Exception {
+        return text(path, "/metadata/uid");
+    }
+
+    private static String text(String path, String pointer) throws Exception {
+        return get(path).requiredAt(pointer).asString();
+    }
+
+    private static JsonNode get(String path) throws InterruptedException {
+        var response = transport.call(ApiCall.get(path));
+        return response.status() == 404 ? MissingNode.getInstance() : body(response);
+    }
+
+    private static JsonNode post(String path, String yaml) throws InterruptedException {
+        return send("POST", path, "application/json", yaml);
+    }
+
+    private static void apply(String path, String yaml) throws InterruptedException {
+        send("PATCH", path + "?fieldManager=helm", "application/apply-patch+yaml", yaml);
+    }
+
+    private static void patch(String path, String yaml) throws InterruptedException {
+        send("PATCH", path, "application/merge-patch+json", yaml);
+    }
+
+    private static void delete(String path) throws InterruptedException {
+        var response = transport.call(new ApiCall("DELETE", path, new TreeMap<>(), new byte[0]));
+        assertTrue(response.success() || response.status() == 404, path);
+        eventually(() -> get(path).isMissingNode());
+    }
+
+    private static JsonNode send(String method, String path, String type, String yaml)
+            throws InterruptedException {
+        byte[] json = Json.write(YamlTrees.parse(yaml.getBytes(UTF_8)).value());
+        return body(
+                transport.call(
+                        new ApiCall(
+                                method, path, new TreeMap<>(Map.of("content-type", type)), json)));
+    }
+
+    private static JsonNode body(ApiResponse response) {
+        assertTrue(response.success(), () -> new String(response.body(), UTF_8));
+        return Json.parse(response.body());
+    }
+
+    private static void eventually(Callable<Boolean> condition) {
+        await().atMost(Duration.ofSeconds(60))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(50))
+                .until(condition);
+    }
+}

@@ -1,0 +1,122 @@
+package io.trireme.deploy.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.apiserver.User;
+
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+final class HistoryReaderTest {
+    private static final String SECRET = "core/secrets/a/s";
+
+    private final FakeHistory history = new FakeHistory();
+    private final HistoryReader reader =
+            new HistoryReader(history, new Permissions(_ -> true, User.of("u")));
+
+    private ObjectHistory versions(long sinceSeconds, int limit) throws IOException {
+        return reader.versions(
+                FakeHistory.id(SECRET),
+                new HistoryQuery("", "", "", Instant.ofEpochSecond(sinceSeconds), false, limit),
+                false);
+    }
+
+    @Test
+    void firstVersionShownIsComparedWithTheOneBeforeIt() throws IOException {
+        for (String type : List.of("a", "b", "c")) {
+            history.put(SECRET, "{type: " + type + "}");
+        }
+
+        for (ObjectHistory one : List.of(versions(0, 1), versions(4, 50))) {
+            assertEquals(1, one.versions().size());
+            assertTrue(one.versions().getFirst().diff().endsWith("-type: b\n+type: c\n"));
+        }
+        assertEquals(2, versions(0, 1).omitted());
+    }
+
+    @Test
+    void copiesOfASecretInAnnotationsAreHiddenToo() throws IOException {
+        history.put(
+                SECRET,
+                """
+                metadata: {annotations: {note: plain, kubectl.kubernetes.io/last-applied-configuration: '{"stringData":{"k":"sesame"}}'}}
+                data: {k: c2VzYW1l}
+                """);
+        history.delete(SECRET);
+
+        String text = HistoryText.of(versions(0, 50), Instant.EPOCH, ZoneOffset.UTC);
+
+        assertFalse(text.contains("sesame") || text.contains("c2VzYW1l"), text);
+        assertTrue(text.contains("note: plain"), text);
+    }
+
+    @Test
+    void writerIsTheManagerOfTheChangedFieldEvenWithinOneSecond() {
+        String object =
+                """
+                metadata:
+                  managedFields:
+                  - {manager: one, time: t, fieldsV1: {'f:items': {'k:{"name":"a"}': {'f:v': {}}}}}
+                  - {manager: two, time: t, fieldsV1: {'f:items': {'k:{"name":"b"}': {'f:v': {}}}}}
+                items: [{name: a, v: %d}, {name: b, v: %d}]
+                unowned: %d
+                """;
+        JsonNode before = FakeHistory.tree(object.formatted(0, 0, 0));
+
+        assertEquals(
+                "one", FieldManagers.writer(before, FakeHistory.tree(object.formatted(1, 0, 0))));
+        assertEquals(
+                "two", FieldManagers.writer(before, FakeHistory.tree(object.formatted(0, 1, 0))));
+        assertEquals("", FieldManagers.writer(before, FakeHistory.tree(object.formatted(0, 0, 1))));
+    }
+
+    @Test
+    void smallChangeOfALongObjectHasASmallDiff() {
+        var before = JsonNodeFactory.instance.objectNode();
+        IntStream.range(0, 5000).forEach(i -> before.put("k" + i, i));
+
+        String diff = ObjectDiff.of(before, before.deepCopy().put("k3000", -1), false);
+
+        assertTrue(diff.contains("-k3000: 3000\n+k3000: -1\n") && diff.length() < 300, diff);
+    }
+
+    @Test
+    void listHasTheLastChangeOfTheNewestObjectsAndNoControlCharacters() throws IOException {
+        for (String key :
+                List.of(
+                        "core/pods/a/old",
+                        SECRET,
+                        "core/pods/a/p\033",
+                        "core/events/a/e",
+                        "core/pods/b/q")) {
+            history.put(key, "{}");
+        }
+        history.delete(SECRET);
+
+        ChangeList list =
+                reader.list(
+                        Optional.empty(), new HistoryQuery("", "a", "", Instant.EPOCH, false, 2));
+
+        assertEquals(
+                """
+                Changes since 1970-01-01T00:00:01Z, when the archive begins.
+                Only the newest are shown. Raise --limit, or name a kind or namespace.
+
+                TIME                  REVISION  CHANGE   KIND     NAMESPACE  NAME
+                1970-01-01T00:00:04Z  4         created  pods     a          p?
+                1970-01-01T00:00:07Z  7         deleted  secrets  a          s
+                """,
+                HistoryText.of(list, Instant.EPOCH, ZoneOffset.UTC));
+    }
+}

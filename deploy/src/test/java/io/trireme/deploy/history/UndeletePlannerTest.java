@@ -1,0 +1,185 @@
+package io.trireme.deploy.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.api.GroupResource;
+import io.trireme.api.kinds.catalog.BuiltInKinds;
+import io.trireme.api.status.ApiStatusException;
+import io.trireme.apiserver.ObjectReader;
+import io.trireme.apiserver.User;
+import io.trireme.apiserver.rbac.Attributes;
+import io.trireme.store.Revision;
+
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+final class UndeletePlannerTest {
+    private static final String SHOP = "core/namespaces/shop";
+    private static final String MARKED = "{metadata: {deletionTimestamp: t}}";
+
+    private final FakeHistory history = new FakeHistory();
+    private final Map<String, ObjectNode> live = new HashMap<>();
+    private Predicate<Attributes> authorizer = _ -> true;
+
+    private UndeletePlan plan(String key, long from) throws IOException {
+        var reader =
+                new ObjectReader() {
+                    @Override
+                    public List<ObjectNode> list(GroupResource resource, String namespace) {
+                        throw new UnsupportedOperationException();
+                    }
+
+                    @Override
+                    public Optional<ObjectNode> find(
+                            GroupResource resource, String namespace, String name) {
+                        return Optional.ofNullable(live.get(name));
+                    }
+
+                    @Override
+                    public AutoCloseable onChange(GroupResource resource, Runnable listener) {
+                        throw new UnsupportedOperationException();
+                    }
+                };
+        return new UndeletePlanner(
+                        history,
+                        new Kinds(BuiltInKinds.definitions(), history),
+                        new Permissions(authorizer, User.of("u")),
+                        reader)
+                .plan(FakeHistory.id(key), Revision.MAX, from);
+    }
+
+    private static List<String> names(UndeletePlan plan) {
+        return plan.steps().stream().map(UndeletePlan.Step::name).toList();
+    }
+
+    private static String ownedBy(String apiVersion, String kind, String name, boolean controller) {
+        return "{metadata: {ownerReferences: [{apiVersion: %s, kind: %s, name: %3$s, uid: %3$s, controller: %4$b}]}}"
+                .formatted(apiVersion, kind, name, controller);
+    }
+
+    @Test
+    void namespaceHasWhatWasInPlaceWhenItWasMarkedWithDataBeforeWorkloads() throws IOException {
+        history.put(SHOP, "{}");
+        history.put("apps/statefulsets/shop/db", "{}");
+        history.put("core/pods/shop/db-0", ownedBy("apps/v1", "StatefulSet", "db", true));
+        history.put("core/pods/shop/done", "{status: {phase: Succeeded}}");
+        history.put("core/persistentvolumeclaims/shop/data", "{spec: {volumeName: volume}}");
+        history.put("core/persistentvolumeclaims/shop/scratch", ownedBy("v1", "Pod", "db-0", true));
+        history.put("core/persistentvolumes/volume", "{}");
+        history.put("core/persistentvolumes/unrelated", "{}");
+        history.put("core/services/shop/web", "{spec: {selector: {a: b}}}");
+        history.put("core/endpoints/shop/web", "{}");
+        history.put("core/endpoints/shop/manual", "{}");
+        history.put("core/events/shop/event", "{}");
+        history.put("core/configmaps/shop/kube-root-ca.crt", "{}");
+        history.put("core/configmaps/shop/going", MARKED);
+        history.put(
+                "core/configmaps/shop/garbage", ownedBy("apps/v1", "Deployment", "gone", false));
+        history.put("core/configmaps/shop/of-node", ownedBy("v1", "Node", "n1", false));
+        history.put("core/configmaps/shopping/other", "{}");
+        history.put(
+                "rbac.authorization.k8s.io/clusterroles/role",
+                ownedBy("v1", "Namespace", "shop", false));
+        history.put(SHOP, MARKED);
+        history.put("apps/statefulsets/shop/db", "{spec: {replicas: 0}}");
+        history.delete("core/services/shop/web");
+        history.put(SHOP, MARKED);
+        history.delete(SHOP);
+        history.put(SHOP, "{}");
+
+        UndeletePlan plan = plan(SHOP, 0);
+
+        assertEquals(
+                List.of("shop", "volume", "data", "of-node", "role", "web", "manual", "db"),
+                names(plan));
+        assertFalse(plan.steps().getLast().object().has("spec"));
+        assertEquals(Map.of("n1", "/api/v1/nodes/n1"), plan.steps().get(3).ownerPaths());
+        assertEquals(List.of(), plan.notes());
+    }
+
+    @Test
+    void secretOfAnOwnerThatIsLeftToItsControllerStillComesBack() throws IOException {
+        history.put("apps/deployments/shop/web", "{}");
+        history.put("apps/replicasets/shop/web-1", ownedBy("apps/v1", "Deployment", "web", true));
+        history.put("core/secrets/shop/key", ownedBy("apps/v1", "ReplicaSet", "web-1", true));
+        history.put("core/secrets/shop/unrelated", "{}");
+        history.delete("apps/deployments/shop/web");
+
+        assertEquals(List.of("key", "web"), names(plan("apps/deployments/shop/web", 0)));
+    }
+
+    @Test
+    void contentsThatTheCallerMayNotListAreWithheld() throws IOException {
+        history.put(SHOP, "{}");
+        history.put("core/secrets/shop/key", "{}");
+        history.delete(SHOP);
+        authorizer =
+                request -> !(request.resource().equals("secrets") && request.verb().equals("list"));
+
+        UndeletePlan plan = plan(SHOP, 0);
+
+        assertEquals(List.of("shop"), names(plan));
+        assertFalse(plan.complete());
+    }
+
+    @Test
+    void largePlanComesInPages() throws IOException {
+        history.put(SHOP, "{}");
+        for (int i = 0; i < 10; i++) {
+            var map = (ObjectNode) FakeHistory.tree("{metadata: {uid: u" + i + "}}");
+            history.put(
+                    FakeHistory.id("core/configmaps/shop/c" + i),
+                    map.put("data", "x".repeat(1 << 20)));
+        }
+        history.delete(SHOP);
+
+        assertEquals(9, plan(SHOP, 0).steps().size());
+        assertEquals(List.of("c8", "c9"), names(plan(SHOP, 9)));
+    }
+
+    @Test
+    void localVolumeIsLostUnlessItsNodeKeepsIt() throws IOException {
+        String key = "core/persistentvolumes/pvc-1";
+        history.put(
+                key,
+                """
+                metadata: {annotations: {pv.kubernetes.io/provisioned-by: trireme.io/local}}
+                spec:
+                  persistentVolumeReclaimPolicy: Delete
+                  nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{values: [n1]}]}]}}
+                """);
+        history.delete(key);
+        assertTrue(plan(key, 0).steps().getFirst().dataLost());
+
+        live.put(
+                "n1",
+                (ObjectNode)
+                        FakeHistory.tree(
+                                "{metadata: {annotations: {storage.trireme.io/deleted-volumes: pvc-1=noon}}}"));
+
+        assertEquals(
+                "with its data, which n1 keeps until noon", plan(key, 0).steps().getFirst().note());
+    }
+
+    @Test
+    void kindsAreNamedAsInKubectl() throws IOException {
+        var kinds = new Kinds(BuiltInKinds.definitions(), history);
+        for (String name :
+                List.of("deploy", "Deployment", "deployments.apps", "deployment.v1.apps")) {
+            assertEquals("deployments.apps", kinds.require(name).stored().toString());
+        }
+        assertEquals("events", kinds.require("events.events.k8s.io").stored().toString());
+        assertThrows(ApiStatusException.class, () -> kinds.require("deployments.app"));
+    }
+}

@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import {
+    DEFAULT_FILTER,
+    history,
+    search,
+    undeleteCommand,
+} from "../../main/resources/io/trireme/deploy/console/history.js";
+
+const time = "2030-01-01T00:00:00Z";
+
+/** Searches with a fetch that responds by the query, and returns the view once all has loaded. */
+async function searched(t, filter, respond) {
+    t.mock.method(globalThis, "fetch", async (path) =>
+        respond(new URLSearchParams(path.split("?")[1])),
+    );
+    let reads = filter.name ? 2 : 1;
+    let resolve;
+    const promise = new Promise((done) => (resolve = done));
+    const state = search(
+        { ...DEFAULT_FILTER, ...filter },
+        { token: "", changed: () => --reads === 0 && resolve() },
+    );
+    await promise;
+    return JSON.stringify(history(state, Date.parse(time)));
+}
+
+test("a deleted object shows its diff and the command that brings it back", async (t) => {
+    const item = { resource: "cm", namespace: "a&b", name: "c", time, action: "deleted" };
+    const page = await searched(t, { kind: "cm", namespace: "a&b", name: "c" }, (query) => {
+        assert.equal(query.get("namespace"), "a&b");
+        return Response.json(
+            query.has("name")
+                ? { versions: [{ ...item, revision: 7, manager: "", diff: "-k: v\n" }], omitted: 0 }
+                : { archive: { since: time, gaps: [{ from: time, to: time }] }, items: [item] },
+        );
+    });
+    assert.match(page, /It lacks.*trireme undelete cm c -n 'a&b'.*"removed"},"children":\["-k: v/);
+});
+
+test("a rejection is shown in the server's words", async (t) => {
+    const page = await searched(t, {}, () =>
+        Response.json({ message: "no verb" }, { status: 403 }),
+    );
+    assert.match(page, /No verb/);
+});
+
+test("a name stays one argument of the command", () => {
+    const command = (name) => undeleteCommand({ resource: "roles", namespace: "", name });
+    assert.equal(command("a'; b"), "trireme undelete roles 'a'\\''; b'");
+    assert.equal(command("--yes"), "trireme undelete roles/--yes");
+});
