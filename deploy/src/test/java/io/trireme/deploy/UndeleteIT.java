@@ -64,7 +64,7 @@ final class UndeleteIT {
         String core = namespace("shop");
         String web = "/apis/apps/v1/namespaces/shop/deployments/web";
         String deployment =
-                "{apiVersion: apps/v1, kind: Deployment, spec: {replicas: %d, selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {%s}}}}";
+                "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: %d, selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {%s}}}}";
         apply(web, deployment.formatted(1, CONTAINERS));
         post(
                 core + "/configmaps",
@@ -183,7 +183,8 @@ final class UndeleteIT {
                                 services,
                                 "{metadata: {name: a}, spec: {type: LoadBalancer, ports: [{name: a, port: 1}, {name: b, port: 2}]}}")
                         .path("spec");
-        patch(services + "/a/status", "{status: {loadBalancer: {ingress: [{ip: 192.0.2.7}]}}}");
+        eventually(() -> get(services + "/a").at("/status/loadBalancer").has("ingress"));
+        patch(services + "/a/status", "{status: {loadBalancer: {ingress: [{ip: 203.0.113.77}]}}}");
         delete(services + "/a");
         post(
                 services,
@@ -198,7 +199,7 @@ final class UndeleteIT {
                 printed);
         assertEquals(old.at("/ports/0"), now.at("/ports/0"));
         assertNotEquals(old.at("/ports/1"), now.at("/ports/1"));
-        assertEquals("192.0.2.7", text(services + "/a", "/status/loadBalancer/ingress/0/ip"));
+        assertEquals("203.0.113.77", text(services + "/a", "/status/loadBalancer/ingress/0/ip"));
     }
 
     @Test
@@ -282,7 +283,7 @@ final class UndeleteIT {
     @Test
     void historyNeedsItsOwnVerbAndHidesSecrets() throws Exception {
         String core = namespace("vault");
-        String secret = "{apiVersion: v1, kind: Secret, data: {k: %s}}";
+        String secret = "{apiVersion: v1, kind: Secret, metadata: {name: s}, data: {k: %s}}";
         apply(core + "/secrets/s", secret.formatted("b2xk"));
         apply(core + "/secrets/s", secret.formatted("bmV3"));
         post(core + "/configmaps", "{metadata: {name: c}}");
