@@ -39,6 +39,7 @@ need_add_on_programs() {
   need curl "tests call an Ingress with it" curl
   need_without_service docker-registry "tests pull images from it" docker-registry
   need_from_conda_forge traefik traefik
+  need_from_conda_forge minio minio-server
   need_from_conda_forge helm kubernetes-helm
 }
 

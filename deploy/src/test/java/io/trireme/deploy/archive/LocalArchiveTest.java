@@ -3,10 +3,14 @@ package io.trireme.deploy.archive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.trireme.deploy.encryption.Rotations;
+import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
+import io.trireme.store.Transaction;
+import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 
@@ -78,7 +83,7 @@ final class LocalArchiveTest {
             server.put("/k", "2");
             server.values("/k");
             server.stop();
-            Path segment = TestArchive.files(server.directory(), ".open").getFirst();
+            Path segment = TestArchive.files(server.directory(), "open-").getFirst();
             byte[] bytes = Files.readAllBytes(segment);
             Arrays.fill(bytes, bytes.length - 5, bytes.length, (byte) 0);
             Files.write(segment, bytes);
@@ -126,6 +131,64 @@ final class LocalArchiveTest {
     }
 
     @Test
+    void retiredKeysStillDecryptAfterARestart() throws IOException, InterruptedException {
+        var store = new InMemoryStore();
+        EncryptionKey.addAll(
+                EncryptionKey.file(Files.createDirectories(directory.resolve("pki"))),
+                List.of(EncryptionKey.generate()));
+        Bytes key = Bytes.utf8("/registry/core/secrets/default/s");
+        try (var server = new TestArchive(directory, store)) {
+            server.encryption.start();
+            server.encryption.store().commit(Transaction.put(key, Bytes.utf8("{\"a\":1}")));
+            TestArchive.await(
+                    () -> server.isStored("/trireme/encryption/keyring", "CLEAN|ERASING"));
+            server.start();
+            server.encryption.store().commit(Transaction.put(key, Bytes.utf8("{\"a\":2}")));
+            server.delete(key.toUtf8());
+            Rotations.begin(server.encryption);
+            TestArchive.await(
+                    () ->
+                            server.isStored(
+                                    "/trireme/encryption/keyring", "\"generation\":2.*ERASING"));
+        }
+        try (var server = new TestArchive(directory, store).start()) {
+            assertEquals(List.of("{\"a\":2}", "-"), server.values(key.toUtf8()));
+        }
+    }
+
+    @Test
+    void shortDiskPausesTheArchiveUntilThereIsRoom() throws IOException, InterruptedException {
+        try (var server = new TestArchive(directory).start()) {
+            server.freeBytes = 1 << 20;
+            TestArchive.await(() -> server.archive.status().problem().contains("is short"));
+            server.put("/k", "meanwhile");
+            server.freeBytes = 1L << 40;
+            assertEquals(List.of("meanwhile"), server.values("/k"));
+        }
+    }
+
+    @Test
+    void sizeLimitDropsTheOldestChanges() throws IOException, InterruptedException {
+        try (var server = new TestArchive(directory, "--archive-max-bytes=1048576").start()) {
+            var random = new Random(2);
+            byte[] value = new byte[50_000];
+            for (int i = 0; i < 50; i++) {
+                random.nextBytes(value);
+                server.put("/k", Base64.getEncoder().encodeToString(value));
+            }
+            TestArchive.await(
+                    () ->
+                            server.archive
+                                            .history()
+                                            .spans()
+                                            .getFirst()
+                                            .first()
+                                            .isAfter(Revision.INITIAL)
+                                    && server.archive.status().sizeBytes() <= 1 << 20);
+        }
+    }
+
+    @Test
     void oldChainsExpire() throws IOException, InterruptedException {
         try (var server = new TestArchive(directory).start()) {
             for (int hours = 7; hours <= 35; hours += 7) {
@@ -135,7 +198,7 @@ final class LocalArchiveTest {
                 server.ahead = Duration.ofHours(hours);
                 TestArchive.await(
                         () ->
-                                TestArchive.files(server.directory(), ".full").stream()
+                                TestArchive.files(server.directory(), "full-").stream()
                                         .anyMatch(
                                                 file ->
                                                         ArchiveFile.parse(
@@ -146,7 +209,7 @@ final class LocalArchiveTest {
                                                                 .time()
                                                                 .isAfter(due)));
             }
-            TestArchive.await(() -> TestArchive.files(server.directory(), ".full").size() == 5);
+            TestArchive.await(() -> TestArchive.files(server.directory(), "full-").size() == 5);
             assertEquals(List.of("at 7", "at 14", "at 21", "at 28"), server.values("/k"));
         }
     }
