@@ -159,10 +159,11 @@ final class UndeleteIT {
                 "{metadata: {name: none}, spec: {hard: {count/parrots.zoo.test: '0'}}}");
 
         assertTrue(trireme(0, "history", "pr", "polly", "-n", "zoo").contains("-  words: 3"));
-        String first = trireme(1, "undelete", "crd", "parrots.zoo.test", "--yes", "--timeout=2s");
-        assertTrue(
-                first.contains("failed    parrots.zoo.test zoo/polly") && first.contains("quota"),
-                first);
+        eventually(
+                () ->
+                        trireme(1, "undelete", "crd", "parrots.zoo.test", "--yes", "--timeout=1s")
+                                .matches(
+                                        "(?s).*failed +parrots.zoo.test zoo/polly: [^\n]*quota.*"));
         delete(core + "/resourcequotas/none");
         String second = trireme(0, "undelete", "crd", "parrots.zoo.test", "--yes");
 

@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.config.Values;
+import io.trireme.deploy.archive.RestorePoint;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.history.ChangeList;
 import io.trireme.deploy.history.HistoryClient;
 import io.trireme.deploy.history.HistoryQuery;
@@ -85,7 +86,7 @@ public final class HistoryCommand implements Callable<Integer> {
                     spec.commandLine(), "--deleted lists objects, so it takes no name");
         }
         ZoneId zone = ZoneId.systemDefault();
-        Instant start = since.map(text -> parseSince(text)).orElse(Instant.EPOCH);
+        Instant start = since.map(text -> parseSince(text, zone)).orElse(Instant.EPOCH);
         ApiAccess access = caller.access();
         var query =
                 new HistoryQuery(
@@ -107,10 +108,13 @@ public final class HistoryCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Instant parseSince(String text) {
-        return Values.findDuration(text)
-                .map(Instant.now()::minus)
-                .orElseGet(() -> Instant.parse(text));
+    private Instant parseSince(String text, ZoneId zone) {
+        String time = text.strip().matches("[0-9][0-9a-z.]*[a-z]") ? text + " ago" : text;
+        try {
+            return RestorePoint.AtTime.parse(time, Instant.now(), zone).time();
+        } catch (ConfigException e) {
+            throw new ParameterException(spec.commandLine(), "--since: " + e.getMessage(), e);
+        }
     }
 
     private void print(Object document, String text) {

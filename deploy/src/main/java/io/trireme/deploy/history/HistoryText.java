@@ -38,7 +38,7 @@ public final class HistoryText {
                                             ? ""
                                             : " by " + printable(version.manager())));
             if (version.diff().isEmpty()) {
-                text.append("  (only its field managers)\n");
+                text.append("  (no field changed)\n");
             }
             version.diff()
                     .lines()

@@ -251,7 +251,7 @@ public final class Undelete {
         retries.addAll(again);
     }
 
-    private void retry(List<Restoration> first) throws InterruptedException {
+    private void retry(List<Restoration> first) throws IOException, InterruptedException {
         List<Restoration> round = first;
         if (!round.isEmpty()) {
             print(
@@ -270,20 +270,13 @@ public final class Undelete {
 
     /** Records a failure, and adds the object to the retries if its cause may pass. */
     private void attempt(Restoration restoration, List<Restoration> retries)
-            throws InterruptedException {
-        for (int conflicts = 0; ; conflicts++) {
-            try {
-                restore(restoration);
-                break;
-            } catch (ApiClientException e) {
-                if (e.code() == 409 && conflicts < CONFLICTS_MAX) {
-                    continue;
-                }
-                failures.put(restoration.step().label(), e.getMessage());
-                if (mayPass(e)) {
-                    retries.add(restoration);
-                }
-                break;
+            throws IOException, InterruptedException {
+        try {
+            restoreWhenAvailable(restoration);
+        } catch (ApiClientException e) {
+            failures.put(restoration.step().label(), e.getMessage());
+            if (mayPass(e)) {
+                retries.add(restoration);
             }
         }
         String uid = uid(restoration.step());
@@ -297,8 +290,34 @@ public final class Undelete {
     private static boolean mayPass(ApiClientException e) {
         return e.code() >= 500
                 || e.code() == 409
-                || e.isTooManyRequests()
                 || e.getMessage().contains("status unknown for quota");
+    }
+
+    /** An outage must not change the order, or workloads could start before their Secrets exist. */
+    private void restoreWhenAvailable(Restoration restoration)
+            throws IOException, InterruptedException {
+        long deadline = deadline();
+        int conflicts = 0;
+        while (true) {
+            try {
+                restore(restoration);
+                return;
+            } catch (ApiClientException e) {
+                if (e.isUnavailable() || e.isTooManyRequests() || e.code() == 504) {
+                    if (!pause(deadline)) {
+                        throw new IOException(
+                                HistoryText.printable(
+                                        "stopped at %s: %s; run the command again"
+                                                .formatted(
+                                                        restoration.step().label(),
+                                                        e.getMessage())),
+                                e);
+                    }
+                } else if (e.code() != 409 || ++conflicts > CONFLICTS_MAX) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private void restore(Restoration restoration) throws InterruptedException {

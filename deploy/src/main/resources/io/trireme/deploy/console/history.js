@@ -240,7 +240,7 @@ export function undeleteCommand({ resource, namespace, name }) {
 function version({ revision, time, action, manager, diff }, now) {
     /** @type {Record<string, string>} */
     const styles = { "+": "added", "-": "removed", "@": "hunk" };
-    const lines = (diff.trimEnd() || "@@ only its field managers @@")
+    const lines = (diff.trimEnd() || "@@ no field changed @@")
         .split("\n")
         .map((line) => h(`span.${styles[line.charAt(0)] ?? "plain"}`, {}, `${line}\n`));
     return h(

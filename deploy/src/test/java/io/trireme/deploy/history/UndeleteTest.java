@@ -1,0 +1,150 @@
+package io.trireme.deploy.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.api.codec.Json;
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiResponse;
+import io.trireme.client.ApiStream;
+import io.trireme.client.ApiTransport;
+
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The order of an undelete's writes when the API fails in between. */
+final class UndeleteTest {
+    private final Map<String, JsonNode> stored = new LinkedHashMap<>();
+    private final StringWriter out = new StringWriter();
+
+    /** Returns the status with which a creation fails, or 0. */
+    private Function<String, Integer> failure = _ -> 0;
+
+    /** An API that stores what is created, and ignores patches. */
+    private final class Api implements ApiTransport {
+        @Override
+        public ApiResponse call(ApiCall call) {
+            String path = call.pathAndQuery().split("\\?", 2)[0];
+            if (call.method().equals("POST")) {
+                JsonNode object = Json.parse(call.body());
+                String name = object.at("/metadata/name").asString();
+                int status = failure.apply(name);
+                if (status != 0) {
+                    return new ApiResponse(status, new TreeMap<>(), "{}".getBytes(UTF_8));
+                }
+                path += "/" + name;
+                stored.put(path, object);
+            }
+            return stored.containsKey(path)
+                    ? new ApiResponse(200, new TreeMap<>(), Json.write(stored.get(path)))
+                    : new ApiResponse(404, new TreeMap<>(), "{}".getBytes(UTF_8));
+        }
+
+        @Override
+        public ApiStream stream(ApiCall call) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    /** Undeletes one object of each resource, which is also its name. */
+    private void undelete(String... resources) throws IOException, InterruptedException {
+        var steps =
+                Stream.of(resources)
+                        .map(
+                                name ->
+                                        new UndeletePlan.Step(
+                                                name,
+                                                "",
+                                                name,
+                                                "/r/" + name,
+                                                (ObjectNode)
+                                                        FakeHistory.tree(
+                                                                "{metadata: {name: %1$s, uid: %1$s}}"
+                                                                        .formatted(name)),
+                                                Map.of(),
+                                                false,
+                                                ""))
+                        .toList();
+        var plan =
+                new UndeletePlan(
+                        "target",
+                        2,
+                        Instant.EPOCH,
+                        List.of(),
+                        steps,
+                        steps.size(),
+                        List.of(),
+                        true);
+        var undelete =
+                new Undelete(
+                        new HistoryClient(new Api(), Optional.empty()),
+                        plan,
+                        new PrintWriter(out),
+                        Duration.ofMinutes(1));
+        assertTrue(undelete.preview(ZoneOffset.UTC));
+        undelete.run();
+    }
+
+    @Test
+    void outageKeepsTheOrder() throws Exception {
+        var calls = new AtomicInteger();
+        failure = _ -> calls.incrementAndGet() == 1 ? 503 : 0;
+
+        undelete("secrets", "deployments.apps");
+
+        assertEquals(List.of("/r/secrets", "/r/deployments.apps"), List.copyOf(stored.keySet()));
+    }
+
+    @Test
+    void objectWhoseWebhookIsAmongTheDeletedFollowsIt() throws Exception {
+        failure = name -> name.equals("parrots") && stored.isEmpty() ? 500 : 0;
+
+        undelete("parrots", "deployments.apps");
+
+        assertEquals(List.of("/r/deployments.apps", "/r/parrots"), List.copyOf(stored.keySet()));
+    }
+
+    @Test
+    void rejectedObjectFailsTheRunButNotTheOthers() {
+        failure = name -> name.equals("configmaps") ? 403 : 0;
+
+        assertThrows(IOException.class, () -> undelete("configmaps", "deployments.apps"));
+
+        assertEquals(Set.of("/r/deployments.apps"), stored.keySet());
+        assertTrue(out.toString().contains("failed    configmaps"), out::toString);
+    }
+
+    @Test
+    void noWorkloadStartsWithoutItsClaim() {
+        failure = name -> name.equals("persistentvolumeclaims") ? 403 : 0;
+
+        assertThrows(
+                IOException.class, () -> undelete("persistentvolumeclaims", "statefulsets.apps"));
+
+        assertEquals(Set.of(), stored.keySet());
+    }
+}
