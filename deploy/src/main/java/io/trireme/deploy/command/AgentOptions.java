@@ -12,6 +12,7 @@ import io.trireme.node.agent.BootstrapToken;
 import io.trireme.node.agent.CaHash;
 import io.trireme.node.agent.JoinConfig;
 import io.trireme.node.linux.IpFamily;
+import io.trireme.node.offline.SavedStateMode;
 import io.trireme.node.proxy.ProxyPorts;
 
 import picocli.CommandLine.Mixin;
@@ -178,6 +179,14 @@ final class AgentOptions {
                     "parts not to run: kubelet, network, network-policy, proxy, load-balancer, dns")
     private List<String> disabled = List.of();
 
+    @Option(
+            names = "--saved-state",
+            paramLabel = "MODE",
+            description =
+                    "what to keep on disk for a reboot without a control plane: none, no-secrets, all"
+                            + DEFAULT)
+    private String savedState = "no-secrets";
+
     @Mixin private KubeletPolicyOptions policy;
     @Mixin private CloudOptions cloud;
 
@@ -212,7 +221,21 @@ final class AgentOptions {
                 new ProxyPorts(
                         optionalPort("--proxy-health-port", proxyHealthPort),
                         optionalPort("--proxy-status-port", proxyStatusPort)),
-                disabled.stream().map(AgentOptions::part).collect(Collectors.toSet()));
+                disabled.stream().map(AgentOptions::part).collect(Collectors.toSet()),
+                savedStateMode());
+    }
+
+    private SavedStateMode savedStateMode() {
+        return switch (savedState) {
+            case "none" -> SavedStateMode.NONE;
+            case "no-secrets" -> SavedStateMode.NO_SECRETS;
+            case "all" -> SavedStateMode.ALL;
+            default ->
+                    throw new ConfigException(
+                            "--saved-state is \""
+                                    + savedState
+                                    + "\", but must be none, no-secrets or all");
+        };
     }
 
     private JoinConfig.TokenSource tokenSource() {

@@ -2,6 +2,7 @@ package io.trireme.node.agent;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -34,6 +35,7 @@ import io.trireme.node.network.NetworkGate;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
 import io.trireme.node.network.PodRangeGate;
+import io.trireme.node.offline.OfflineStart;
 import io.trireme.node.policy.PolicyEnforcer;
 import io.trireme.node.proxy.ServiceProxy;
 import io.trireme.node.task.Deadline;
@@ -57,6 +59,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -76,6 +79,8 @@ public final class Agent implements AutoCloseable {
     private ClusterConnection cluster;
     private NodeContext node;
     private KernelMonitor kernel;
+    private OfflineStart offline;
+    private Optional<Supplier<List<Pod>>> kubeletPods = Optional.empty();
 
     private Agent(AgentConfig config) {
         this.config = config;
@@ -110,7 +115,14 @@ public final class Agent implements AutoCloseable {
             throws IOException, InterruptedException {
         directory = add(DataDirectory.open(config.dataDirectory()));
         cluster = add(ClusterConnection.open(config, directory, clock, random));
-        ApiClient client = cluster.client();
+        offline =
+                add(
+                        OfflineStart.open(
+                                directory.path("saved-state"),
+                                config.savedState(),
+                                config.nodeName(),
+                                cluster.client()));
+        ApiClient client = offline.client();
         var metrics = new MetricRegistry();
         var eventLoops =
                 new MultiThreadIoEventLoopGroup(
@@ -174,6 +186,7 @@ public final class Agent implements AutoCloseable {
             Path ipam = config.dataDirectory().resolve("ipam");
             startKubelet(clusterDns, PodRangeGate.open(gate, ipam, node));
         }
+        offline.follow(node.informers(), kubeletPods);
         log.atInfo()
                 .addKeyValue("node", config.nodeName())
                 .addKeyValue("address", config.nodeAddress().getHostAddress())
@@ -241,6 +254,7 @@ public final class Agent implements AutoCloseable {
                                 gate,
                                 network,
                                 peerImages));
+        kubeletPods = Optional.of(kubelet::pods);
         add(LogRotator.open(runtime));
         add(
                 LocalVolumeDirectories.open(

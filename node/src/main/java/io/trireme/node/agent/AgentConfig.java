@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Taint;
 import io.trireme.api.names.Names;
 import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.KubeletPolicy;
+import io.trireme.node.offline.SavedStateMode;
 import io.trireme.node.proxy.ProxyPorts;
 
 import java.net.InetAddress;
@@ -34,7 +35,34 @@ public record AgentConfig(
         Path localVolumesDirectory,
         DnsSettings dns,
         ProxyPorts proxyPorts,
-        Set<Part> disabled) {
+        Set<Part> disabled,
+        SavedStateMode savedState) {
+
+    /** The configuration of an agent that saves its state without Secrets. */
+    public AgentConfig(
+            JoinConfig join,
+            Path dataDirectory,
+            String nodeName,
+            List<InetAddress> nodeAddresses,
+            KubeletSettings kubelet,
+            Path cniConfigDirectory,
+            Path localVolumesDirectory,
+            DnsSettings dns,
+            ProxyPorts proxyPorts,
+            Set<Part> disabled) {
+        this(
+                join,
+                dataDirectory,
+                nodeName,
+                nodeAddresses,
+                kubelet,
+                cniConfigDirectory,
+                localVolumesDirectory,
+                dns,
+                proxyPorts,
+                disabled,
+                SavedStateMode.NO_SECRETS);
+    }
 
     /** A part of the agent that can be switched off. */
     public enum Part {

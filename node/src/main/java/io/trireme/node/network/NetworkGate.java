@@ -1,7 +1,9 @@
 package io.trireme.node.network;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.client.retry.RestartingThread;
 
+import java.io.IOException;
 import java.util.List;
 
 /** The kubelet's link to the enforcement of NetworkPolicies. Each pod's worker calls it. */
@@ -27,6 +29,12 @@ public interface NetworkGate {
 
     /** Whether the first container of the pod's sandbox may start. */
     boolean mayStart(String podUid, boolean isStatic) throws InterruptedException;
+
+    /** Runs the creation of a pod's sandbox, whose addresses the gate may choose. */
+    default void createSandbox(Pod pod, RestartingThread.Work creation)
+            throws IOException, InterruptedException {
+        creation.run();
+    }
 
     /** Whether a pod's address is no longer routed to this node, so the pod needs a new sandbox. */
     default boolean isStale(String address) {

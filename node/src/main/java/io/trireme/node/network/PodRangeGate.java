@@ -2,13 +2,17 @@ package io.trireme.node.network;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodIP;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
+import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
+import io.trireme.node.RestoredVersion;
 import io.trireme.node.linux.IpPrefix;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +30,7 @@ public final class PodRangeGate implements NetworkGate {
     private final Informer<Node> nodes;
     private final ObjectKey key;
     private final Path allocations;
+    private final PreviousAddresses previous;
     private final Map<String, Sandbox> byPodUid = new ConcurrentHashMap<>();
 
     private PodRangeGate(NetworkGate next, Path ipamDirectory, NodeContext context) {
@@ -38,6 +43,7 @@ public final class PodRangeGate implements NetworkGate {
         this.key = ObjectKey.clusterScoped(context.nodeName());
         // The host-local plugin keeps a file for each address under the network's name.
         this.allocations = ipamDirectory.resolve("trireme");
+        this.previous = new PreviousAddresses(allocations);
     }
 
     public static PodRangeGate open(NetworkGate next, Path ipamDirectory, NodeContext context) {
@@ -64,11 +70,26 @@ public final class PodRangeGate implements NetworkGate {
         return next.mayStart(podUid, isStatic);
     }
 
+    /** A pod that starts from the saved state gets its previous addresses. */
+    @Override
+    public void createSandbox(Pod pod, RestartingThread.Work creation)
+            throws IOException, InterruptedException {
+        if (RestoredVersion.isOn(pod)) {
+            var addresses = pod.getStatus().getPodIPs().stream().map(PodIP::getIp).toList();
+            previous.create(addresses, ranges(), creation);
+        } else {
+            creation.run();
+        }
+    }
+
+    private List<IpPrefix> ranges() {
+        return nodes.find(key).map(node -> NodeNetwork.of(node).podRanges()).orElse(List.of());
+    }
+
     /** An address from another CNI network is never stale: that network may ignore the ranges. */
     @Override
     public boolean isStale(String address) {
-        List<IpPrefix> ranges =
-                nodes.find(key).map(node -> NodeNetwork.of(node).podRanges()).orElse(List.of());
+        List<IpPrefix> ranges = ranges();
         return !ranges.isEmpty()
                 && IpPrefix.parseAddress(address)
                         .filter(ip -> ranges.stream().noneMatch(range -> range.contains(ip)))

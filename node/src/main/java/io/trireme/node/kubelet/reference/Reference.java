@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Set;
 
 /** The name of a ConfigMap or Secret. */
-record Reference(Class<? extends HasMetadata> kind, String namespace, String name) {
+public record Reference(Class<? extends HasMetadata> kind, String namespace, String name) {
     /** Returns what a pod names in its volumes, environment and image pull secrets. */
-    static Set<Reference> allOf(Pod pod) {
+    public static Set<Reference> allOf(Pod pod) {
         var names = new Names(pod.getMetadata().getNamespace(), new LinkedHashSet<>());
         PodSpec spec = pod.getSpec();
         spec.getImagePullSecrets().forEach(secret -> names.add(Secret.class, secret.getName()));

@@ -91,9 +91,10 @@ final class PodSetup {
                             warning ->
                                     parts.events()
                                             .warning(pod, warning.reason(), warning.message()));
-            parts.puller()
-                    .builtIn()
-                    .runSandbox(sandboxConfig(pod, attempt, dns), runtimeHandler(pod));
+            Cri.PodSandboxConfig config = sandboxConfig(pod, attempt, dns);
+            String handler = runtimeHandler(pod);
+            parts.network()
+                    .createSandbox(pod, () -> parts.puller().builtIn().runSandbox(config, handler));
             reportIgnoredFields(pod);
             sandboxGate.reset();
             worker.signal();

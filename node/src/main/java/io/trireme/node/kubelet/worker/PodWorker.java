@@ -10,6 +10,7 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.retry.Backoff;
+import io.trireme.node.RestoredVersion;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.kubelet.plugin.DeviceException;
 import io.trireme.node.kubelet.pod.AdmissionPlan;
@@ -208,6 +209,14 @@ final class PodWorker {
             return false;
         }
         RuntimePod runtime = stale.mark(pod, observer.observe()).withLostContainers(status);
+        if (RestoredVersion.isOn(pod)
+                && !gone
+                && !admitted
+                && !parts.files().podUids().contains(pod.getMetadata().getUid())) {
+            // The pod was evicted or removed after it was saved. Only a server can start it again.
+            observed = true;
+            return false;
+        }
         acceptTermination(pod);
         Optional<Problem> resizePending = Optional.empty();
         if (PodStates.active(pod) && failure.isEmpty()) {

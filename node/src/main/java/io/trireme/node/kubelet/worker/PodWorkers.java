@@ -11,6 +11,7 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
+import io.trireme.node.RestoredVersion;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
@@ -130,7 +131,7 @@ public final class PodWorkers implements AutoCloseable {
     }
 
     private Optional<List<Pod>> findListedPods() {
-        return pods.hasSynced() ? Optional.of(pods()) : Optional.empty();
+        return RestoredVersion.hasSyncedWithServer(pods) ? Optional.of(pods()) : Optional.empty();
     }
 
     /** Lets pods that wait for an image look for it again. */
@@ -242,8 +243,10 @@ public final class PodWorkers implements AutoCloseable {
     /** Ends the pods that were deleted while the agent was down, and removes what they left. */
     private void sweepForever() throws InterruptedException {
         while (true) {
-            // Before its first list, the informer would make every pod look deleted.
-            boolean ready = pods.hasSynced() && parts.monitor().health().runtimeProblem().isEmpty();
+            // Before its first list from a server, the informer would make pods look deleted.
+            boolean ready =
+                    RestoredVersion.hasSyncedWithServer(pods)
+                            && parts.monitor().health().runtimeProblem().isEmpty();
             if (ready) {
                 endOrphans(uid -> !PodOrigin.isStatic(uid));
             }

@@ -1,0 +1,199 @@
+package io.trireme.node.offline;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClient;
+import io.trireme.client.ApiUnreachableException;
+import io.trireme.client.informer.InformerOptions;
+import io.trireme.client.informer.SharedInformers;
+import io.trireme.node.task.Deadline;
+import io.trireme.node.task.Tasks;
+import io.trireme.node.task.Wakeup;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** The saved state of one agent: the decision to start from it, and the threads that keep it. */
+public final class OfflineStart implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(OfflineStart.class);
+
+    /** The position of the start time in /proc/PID/stat, counted from after the command. */
+    private static final int START_TIME_FIELD = 19;
+
+    /**
+     * @param serverWait how long a rebooted node looks for a server before it uses the saved state
+     * @param probeInterval between two such attempts
+     * @param settle from a change to its save, so that related changes share one
+     * @param pauseMin between two saves
+     */
+    record Timing(Duration serverWait, Duration probeInterval, Duration settle, Duration pauseMin) {
+        static final Timing DEFAULT =
+                new Timing(
+                        Duration.ofSeconds(20),
+                        Duration.ofMillis(500),
+                        Duration.ofSeconds(2),
+                        Duration.ofSeconds(30));
+    }
+
+    /**
+     * @param boot differs after each reboot
+     */
+    record Settings(
+            Path directory, SavedStateMode mode, String nodeName, String boot, Timing timing) {}
+
+    private final Settings settings;
+    private final ApiClient servers;
+    private final StateFiles files;
+    private final ServerContact contact = new ServerContact();
+    private final Tasks tasks = new Tasks();
+    private volatile Supplier<List<Pod>> runningPods = List::of;
+    private volatile Optional<PodSaver> podSaver = Optional.empty();
+
+    private OfflineStart(Settings settings, ApiClient servers) {
+        this.settings = settings;
+        this.servers = servers;
+        this.files = new StateFiles(settings.directory());
+    }
+
+    /** Returns at once. It first removes the files that the mode does not allow. */
+    public static OfflineStart open(
+            Path directory, SavedStateMode mode, String nodeName, ApiClient servers)
+            throws IOException {
+        return open(new Settings(directory, mode, nodeName, bootId(), Timing.DEFAULT), servers);
+    }
+
+    static OfflineStart open(Settings settings, ApiClient servers) throws IOException {
+        var start = new OfflineStart(settings, servers);
+        if (start.hasUsableState()) {
+            start.tasks.start("server-search", start::searchForServer);
+        } else {
+            start.contact.goOnline();
+        }
+        return start;
+    }
+
+    /** A node in a container shares the kernel's boot id, but has a first process of its own. */
+    private static String bootId() throws IOException {
+        Path kernel = Path.of("/proc/sys/kernel/random/boot_id");
+        Path init = Path.of("/proc/1/stat");
+        String id = Files.isReadable(kernel) ? Files.readString(kernel).strip() : "";
+        if (!Files.isReadable(init)) {
+            return id;
+        }
+        String stat = Files.readString(init);
+        return id
+                + " "
+                + stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[START_TIME_FIELD];
+    }
+
+    /** After a contact in this boot, containers and rules may be newer than the files. */
+    private boolean hasUsableState() {
+        try {
+            switch (settings.mode()) {
+                case NONE -> files.retain(_ -> true, Set.of());
+                case NO_SECRETS -> files.retain(StateKey.CONFIDENTIAL::contains, Set.of());
+                case ALL -> {}
+            }
+            return !files.isEmpty() && !files.hadContactIn(settings.boot());
+        } catch (IOException e) {
+            log.atError().setCause(e).log("cannot open the saved state; ignoring it");
+            return false;
+        }
+    }
+
+    private void searchForServer() throws InterruptedException {
+        var patience = Deadline.in(settings.timing().serverWait());
+        while (!serverResponds()) {
+            if (patience.passed() && !contact.isOffline()) {
+                log.atWarn()
+                        .addKeyValue("directory", settings.directory())
+                        .log("no API server since the reboot; starting from the saved state");
+                contact.goOffline();
+            }
+            Thread.sleep(settings.timing().probeInterval());
+        }
+        if (contact.isOffline()) {
+            log.atInfo().log("an API server responds; replacing the saved state");
+        }
+        try {
+            recordContact();
+        } catch (IOException e) {
+            log.atError().setCause(e).log("cannot update the saved state");
+        } finally {
+            contact.goOnline();
+        }
+    }
+
+    /** The read needs a quorum. A refusal counts, since a revoked node must start nothing. */
+    private boolean serverResponds() throws InterruptedException {
+        try {
+            return servers.call(ApiCall.get("/api/v1/nodes/" + settings.nodeName())).status() < 500;
+        } catch (ApiUnreachableException e) {
+            log.atDebug().addKeyValue("reason", e.getMessage()).log("no API server yet");
+            return false;
+        }
+    }
+
+    /** Without the record, a restarted agent would take this boot for a new one. */
+    private void recordContact() throws IOException {
+        try {
+            files.recordContactIn(settings.boot());
+        } catch (IOException e) {
+            files.retain(_ -> true, Set.of());
+            throw e;
+        }
+    }
+
+    /** The client for the agent's parts. */
+    public ApiClient client() {
+        var restored =
+                new RestoredState(files, settings.nodeName(), contact, () -> runningPods.get());
+        return servers.through(
+                next ->
+                        new OfflineTransport(
+                                next,
+                                settings.nodeName(),
+                                contact,
+                                restored,
+                                key -> podSaver.ifPresent(saver -> saver.objectChanged(key))));
+    }
+
+    /**
+     * Begins to save. Call it once all parts have requested their informers.
+     *
+     * @param kubeletPods the pods with their latest status; empty if the agent runs no kubelet
+     */
+    public void follow(SharedInformers informers, Optional<Supplier<List<Pod>>> kubeletPods) {
+        if (settings.mode() == SavedStateMode.NONE) {
+            return;
+        }
+        var wakeup = new Wakeup();
+        if (kubeletPods.isPresent()) {
+            runningPods = kubeletPods.get();
+            var pods =
+                    informers.informer(
+                            Pod.class,
+                            InformerOptions.fields("spec.nodeName=" + settings.nodeName()));
+            boolean secrets = settings.mode() == SavedStateMode.ALL;
+            podSaver = Optional.of(new PodSaver(files, servers, pods, secrets, wakeup));
+            podSaver.get().follow();
+        }
+        var saver = new StateSaver(files, settings, wakeup, podSaver);
+        saver.follow(informers);
+        tasks.start("state-saver", saver::run);
+    }
+
+    @Override
+    public void close() {
+        tasks.close();
+    }
+}
