@@ -89,6 +89,30 @@ test("a missing right is named, and the other panels are shown", () => {
     assert.match(page, /You need the right to get \/trireme\/v1\/cluster.*"n1"/);
 });
 
+/** The page with an open node whose loss is as given. */
+function withLoss(loss, lossFailure) {
+    return rendered((state) => {
+        state.nodes.value = new Map([["n1", { name: "n1", status: "Ready" }]]);
+        state.openNode = { name: "n1", object: { metadata: {} }, failure: null, loss, lossFailure };
+    });
+}
+
+test("an open node shows what its loss would do, or the missing right", () => {
+    const page = withLoss({
+        survives: false,
+        quorum: { servers: ["a"], voters: 3, needed: 2, remaining: 2, survives: true },
+        services: [{ namespace: "shop", name: "web", endpoints: 2 }],
+        pods: [{ namespace: "shop", name: "db-0", outcome: "stays", reason: "it waits" }],
+        volumes: [],
+    });
+    assert.match(page, /an outage.*It runs a\..*shop\/web: 2 endpoints.*shop\/db-0: it waits/);
+    assert.doesNotMatch(page, /Volumes left behind/);
+    assert.match(
+        withLoss(null, { status: 403, message: "" }),
+        /right to get \/trireme\/v1\/explain/,
+    );
+});
+
 test("unknown values are not shown as null or NaN", () => {
     const page = rendered(({ cluster }) => {
         Object.assign(cluster.value, {

@@ -17,12 +17,15 @@ import io.trireme.controllers.cache.TokenVolume;
 import io.trireme.election.LeaderElector;
 import io.trireme.election.Leadership;
 import io.trireme.election.LeadershipListener;
+import io.trireme.scheduler.framework.DisplacedPod;
 import io.trireme.scheduler.framework.Evaluation;
+import io.trireme.scheduler.framework.NodeLossEvaluator;
 import io.trireme.scheduler.framework.PodEvaluator;
 import io.trireme.scheduler.framework.SchedulerObserver;
 import io.trireme.scheduler.framework.SchedulerPolicy;
 
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -32,7 +35,7 @@ import java.util.random.RandomGenerator;
  * decided and bound only during a term as leader. Every {@code open} throws an
  * IllegalArgumentException for an unknown plugin or a bad plugin argument.
  */
-public final class Scheduler implements PodEvaluator, AutoCloseable {
+public final class Scheduler implements PodEvaluator, NodeLossEvaluator, AutoCloseable {
     private static final String USER_AGENT = "kube-scheduler";
 
     private final SchedulerConfig config;
@@ -179,6 +182,11 @@ public final class Scheduler implements PodEvaluator, AutoCloseable {
     @Override
     public Evaluation evaluate(Pod pod) throws InterruptedException {
         return loop.evaluate(pod);
+    }
+
+    @Override
+    public List<DisplacedPod> evaluateLoss(String nodeName) throws InterruptedException {
+        return loop.evaluateLoss(nodeName);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.trireme.scheduler.core.Environment;
 import io.trireme.scheduler.core.Outcome;
 import io.trireme.scheduler.core.SchedulerCore;
 import io.trireme.scheduler.framework.ClusterEvent;
+import io.trireme.scheduler.framework.DisplacedPod;
 import io.trireme.scheduler.framework.Evaluation;
 import io.trireme.scheduler.framework.Handle;
 import io.trireme.scheduler.framework.PodInfo;
@@ -26,7 +27,9 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -189,13 +192,21 @@ final class SchedulingLoop implements Environment {
     }
 
     Evaluation evaluate(Pod pod) throws InterruptedException {
+        return evaluate("pod", () -> core.evaluate(pod));
+    }
+
+    List<DisplacedPod> evaluateLoss(String nodeName) throws InterruptedException {
+        return evaluate("node", () -> core.evaluateLoss(nodeName));
+    }
+
+    private <T> T evaluate(String subject, Callable<T> evaluation) throws InterruptedException {
         if (closed || !synced) {
             throw new IllegalStateException(
                     closed
                             ? "the scheduler is closed"
                             : "the scheduler's caches have not synced: " + informers.unsynced());
         }
-        var task = new FutureTask<>(() -> core.evaluate(pod));
+        var task = new FutureTask<>(evaluation);
         inbox.post(task);
         try {
             return task.get(EVALUATION_LIMIT.toSeconds(), TimeUnit.SECONDS);
@@ -207,7 +218,9 @@ final class SchedulingLoop implements Environment {
                     "the evaluation failed: " + e.getCause().getMessage(), e);
         } catch (TimeoutException e) {
             throw new IllegalStateException(
-                    "the scheduler did not evaluate the pod within "
+                    "the scheduler did not evaluate the "
+                            + subject
+                            + " within "
                             + EVALUATION_LIMIT.toSeconds()
                             + " s",
                     e);

@@ -2,6 +2,7 @@ package io.trireme.deploy;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -239,9 +240,41 @@ final class SchedulerIT {
     }
 
     @Test
+    void lossOfANodeIsExplainedAsTextAndAsTheOpenApiDocumentSays() throws InterruptedException {
+        create(
+                PODS,
+                "{metadata: {name: bare}, spec: {nodeName: large, containers: [{name: main, image: main}]}}");
+        String kubeconfig = "--kubeconfig=" + server.kubeconfig();
+
+        String text =
+                await().atMost(LIMIT)
+                        .until(
+                                () -> output("explain", "node", "large", kubeconfig),
+                                out -> out.contains("default/bare"));
+
+        assertTrue(text.startsWith("The loss of large would stop 1 pod"), text);
+        JsonNode loss =
+                JsonMapper.shared()
+                        .readTree(output("explain", "node/large", "-o=json", kubeconfig));
+        JsonNode schema =
+                JsonMapper.shared()
+                        .readTree(get("/openapi/v3/trireme/v1"))
+                        .at("/components/schemas/io.trireme.v1.NodeLoss/properties");
+        Map.of("", "", "/quorum", "/quorum/properties", "/pods/0", "/pods/items/properties")
+                .forEach(
+                        (part, described) ->
+                                assertEquals(
+                                        Set.copyOf(schema.at(described).propertyNames()),
+                                        Set.copyOf(loss.at(part).propertyNames())));
+        new CommandRun()
+                .assertSaid(
+                        1, "nodes \"absent\" not found", "explain", "node", "absent", kubeconfig);
+    }
+
+    @Test
     void mistakesAreNamed() {
         new CommandRun().assertSaid(1, "pods \"absent\" not found", explain("absent"));
-        new CommandRun().assertSaid(2, "expected pod NAME", "explain", "node", "small");
+        new CommandRun().assertSaid(2, "expected pod NAME", "explain", "service", "small");
     }
 
     @Test
@@ -255,8 +288,18 @@ final class SchedulerIT {
                         () -> new String(transport.call(call).body(), UTF_8),
                         body -> body.contains("cannot get resource"));
 
+        var ofNode =
+                ApiCall.get("/trireme/v1/explain/nodes/small")
+                        .withHeader("impersonate-user", "alice");
+        bindToAlice("system:node-proxier");
+        await().atMost(LIMIT)
+                .until(
+                        () -> new String(transport.call(ofNode).body(), UTF_8),
+                        body -> body.contains("cannot list resource \\\"pods"));
+
         bindToAlice("system:kube-scheduler");
         await().atMost(LIMIT).until(() -> transport.call(call).status() == 200);
+        await().atMost(LIMIT).until(() -> transport.call(ofNode).status() == 200);
     }
 
     private static void bindToAlice(String role) throws InterruptedException {

@@ -110,6 +110,9 @@ final class OfflineRebootIT {
         await().until(() -> saved("node-2", "endpointslices").contains(client));
         assertFalse(saved("node-1", "").contains(PASSWORD_BASE64));
 
+        String loss = nodes.cluster().trireme("explain node node-1").requireSuccess().out();
+        assertTrue(loss.matches("(?s).*will not move.*/db-0 .*cannot move.*/data .*"), loss);
+
         // Its container ignores SIGTERM, so the pod is still terminating at the power cut.
         namespace.client().pods().withName("deleted").withGracePeriod(3600).delete();
         await().until(() -> !isSaved("node-1", "deleted"));

@@ -7,7 +7,9 @@ import io.trireme.api.pod.PodStates;
 import io.trireme.client.ObjectKey;
 import io.trireme.scheduler.framework.ClusterEvent;
 import io.trireme.scheduler.framework.CycleState;
+import io.trireme.scheduler.framework.DisplacedPod;
 import io.trireme.scheduler.framework.Evaluation;
+import io.trireme.scheduler.framework.NodeLossEvaluator;
 import io.trireme.scheduler.framework.PluginRegistry;
 import io.trireme.scheduler.framework.PodInfo;
 import io.trireme.scheduler.framework.PostFilterResult;
@@ -332,6 +334,13 @@ public final class SchedulerCore {
         } finally {
             placed.ifPresent(cache::putPod);
         }
+    }
+
+    /** See {@link NodeLossEvaluator}. A node that is not known yet has no pods. */
+    public List<DisplacedPod> evaluateLoss(String nodeName) {
+        return cache.findNode(nodeName)
+                .map(node -> new NodeLossSimulation(cache, frameworks, node).run())
+                .orElse(List.of());
     }
 
     public SchedulerObserver.Sizes sizes() {

@@ -7,6 +7,8 @@ import io.trireme.deploy.pki.ApiAccess;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.scheduling.ExplainRoute;
 import io.trireme.deploy.scheduling.ExplanationText;
+import io.trireme.deploy.scheduling.NodeLoss;
+import io.trireme.deploy.scheduling.NodeLossText;
 import io.trireme.scheduler.explain.Explanation;
 
 import picocli.CommandLine.Command;
@@ -27,16 +29,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** Asks a server where a pod fits, and prints the response. */
+/** Asks a server about a pod or a node, and prints the response. */
 @Command(
         name = "explain",
         description = {
-            "Shows where a pod fits, and why not elsewhere.",
-            "Node by node: its scores, or the filters that reject it and what would make it fit."
+            "Shows where a pod fits, or what the loss of a node would do.",
+            "For a pod, node by node: its scores, or the filters that reject it and what would make it fit.",
+            "For a node: the quorum, and the Services, pods and volumes that depend on it."
         },
         mixinStandardHelpOptions = true)
 public final class ExplainCommand implements Callable<Integer> {
     private static final Set<String> POD_KINDS = Set.of("pod", "pods", "po");
+    private static final Set<String> NODE_KINDS = Set.of("node", "nodes", "no");
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     /** How the explanation is printed. */
@@ -51,7 +55,7 @@ public final class ExplainCommand implements Callable<Integer> {
             arity = "1..2",
             paramLabel = "pod NAME",
             hideParamSyntax = true,
-            description = "the pod; pod/NAME works too")
+            description = "the pod, or node NAME; pod/NAME and node/NAME work too")
     private List<String> target = List.of();
 
     @Option(
@@ -94,32 +98,44 @@ public final class ExplainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        String name = podName();
+        List<String> words = kindAndName();
+        boolean node = NODE_KINDS.contains(words.getFirst());
+        String name = words.getLast();
         if (limit < 0) {
             throw new ParameterException(spec.commandLine(), "--limit must not be negative");
         }
         ApiAccess access = access();
         ApiResponse response =
-                access.get(ExplainRoute.target(namespace.orElse(access.namespace()), name, limit));
+                access.get(
+                        node
+                                ? ExplainRoute.nodeTarget(name)
+                                : ExplainRoute.target(
+                                        namespace.orElse(access.namespace()), name, limit));
         JsonNode document = document(response);
         var out = spec.commandLine().getOut();
         out.print(
                 switch (output) {
                     case json -> document.toPrettyString() + "\n";
-                    case text -> ExplanationText.of(JSON.treeToValue(document, Explanation.class));
+                    case text ->
+                            node
+                                    ? NodeLossText.of(JSON.treeToValue(document, NodeLoss.class))
+                                    : ExplanationText.of(
+                                            JSON.treeToValue(document, Explanation.class));
                 });
         out.flush();
         return 0;
     }
 
-    private String podName() {
+    private List<String> kindAndName() {
         String[] words = String.join("/", target).split("/", -1);
-        if (words.length != 2 || !POD_KINDS.contains(words[0]) || words[1].isEmpty()) {
+        if (words.length != 2
+                || !(POD_KINDS.contains(words[0]) || NODE_KINDS.contains(words[0]))
+                || words[1].isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "expected pod NAME, not \"" + String.join(" ", target) + '"');
+                    "expected pod NAME or node NAME, not \"" + String.join(" ", target) + '"');
         }
-        return words[1];
+        return List.of(words);
     }
 
     private ApiAccess access() throws IOException {

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.client.ApiStream;
 import io.trireme.client.ApiUnreachableException;
+import io.trireme.deploy.scheduling.ExplainRoute;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.regex.Pattern;
 
 /** The loopback listener of {@code trireme console}. It serves the page and forwards its reads. */
 public final class ConsoleProxy implements AutoCloseable {
@@ -39,6 +41,11 @@ public final class ConsoleProxy implements AutoCloseable {
                     "/api/v1/nodes",
                     Duration.ofSeconds(150));
 
+    /** A node's name begins with a letter or digit, so the path cannot lead elsewhere. */
+    private static final Pattern EXPLAIN_NODE =
+            Pattern.compile(ExplainRoute.NODE_PREFIX + "[a-z0-9][a-z0-9.-]*");
+
+    private static final Duration EXPLAIN_LIMIT = Duration.ofSeconds(45);
     private static final int FORWARDS_MAX = 128;
 
     private final ConsolePage page = new ConsolePage();
@@ -100,11 +107,18 @@ public final class ConsoleProxy implements AutoCloseable {
         }
     }
 
+    /** Empty if the path is not forwarded. */
+    private static Optional<Duration> findSilenceMax(String path) {
+        return EXPLAIN_NODE.matcher(path).matches()
+                ? Optional.of(EXPLAIN_LIMIT)
+                : Optional.ofNullable(FORWARDED.get(path));
+    }
+
     /** Returns a file of the page or a rejection, and nothing for a request to forward. */
     private Optional<ApiReply.Full> findOwnReply(HttpExchange exchange) throws IOException {
         String method = exchange.getRequestMethod();
         String path = exchange.getRequestURI().getRawPath();
-        boolean data = FORWARDED.containsKey(path);
+        boolean data = findSilenceMax(path).isPresent();
         var foreign = ProxyAccess.findForeignOrigin(exchange.getRequestHeaders(), data);
         if (foreign.isPresent()) {
             return Optional.of(error(403, foreign.get()));
@@ -140,7 +154,7 @@ public final class ConsoleProxy implements AutoCloseable {
                 failure = e.getMessage();
                 break;
             }
-            try (var transport = upstreams.transport(upstream, FORWARDED.get(path));
+            try (var transport = upstreams.transport(upstream, findSilenceMax(path).orElseThrow());
                     var response = transport.stream(call)) {
                 if (response.status() == 401) {
                     // The page would take a 401 for a wrong access code.

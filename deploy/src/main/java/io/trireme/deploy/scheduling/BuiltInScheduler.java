@@ -12,7 +12,9 @@ import io.trireme.election.ElectionConfig;
 import io.trireme.scheduler.Scheduler;
 import io.trireme.scheduler.SchedulerConfig;
 import io.trireme.scheduler.config.SchedulerConfigFile;
+import io.trireme.scheduler.framework.DisplacedPod;
 import io.trireme.scheduler.framework.Evaluation;
+import io.trireme.scheduler.framework.NodeLossEvaluator;
 import io.trireme.scheduler.framework.PodEvaluator;
 import io.trireme.scheduler.framework.Profile;
 import io.trireme.scheduler.framework.SchedulerPolicy;
@@ -31,7 +33,7 @@ import java.util.random.RandomGenerator;
  * The scheduler of one server. Its policy is checked before anything starts, while the scheduler
  * itself opens only once the server is ready.
  */
-public final class BuiltInScheduler implements PodEvaluator {
+public final class BuiltInScheduler implements PodEvaluator, NodeLossEvaluator {
     /** Empty if the scheduler is disabled. */
     private final Optional<SchedulerPolicy> policy;
 
@@ -107,11 +109,20 @@ public final class BuiltInScheduler implements PodEvaluator {
 
     @Override
     public Evaluation evaluate(Pod pod) throws InterruptedException {
+        return requireRunning().evaluate(pod);
+    }
+
+    @Override
+    public List<DisplacedPod> evaluateLoss(String nodeName) throws InterruptedException {
+        return requireRunning().evaluateLoss(nodeName);
+    }
+
+    private Scheduler requireRunning() {
         if (policy.isEmpty()) {
             throw new IllegalArgumentException(
                     "the built-in scheduler is disabled (disable-scheduler)");
         }
-        return running.orElseThrow(() -> new IllegalStateException("the scheduler has not started"))
-                .evaluate(pod);
+        return running.orElseThrow(
+                () -> new IllegalStateException("the scheduler has not started"));
     }
 }

@@ -2,6 +2,7 @@ package io.trireme.deploy.scheduling;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.GroupResource;
 import io.trireme.api.status.ApiStatus;
@@ -18,7 +19,6 @@ import io.trireme.apiserver.rbac.Authorizer;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.scheduler.explain.Explainer;
 import io.trireme.scheduler.explain.Explanation;
-import io.trireme.scheduler.framework.Evaluation;
 import io.trireme.scheduler.framework.PodEvaluator;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -33,15 +33,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * {@code GET /trireme/v1/explain/namespaces/NAMESPACE/pods/NAME}, from this server's caches. The
- * request chain has authorized the path; the caller must also be allowed to get the pod.
+ * {@code GET /trireme/v1/explain/namespaces/NAMESPACE/pods/NAME} and {@code
+ * /trireme/v1/explain/nodes/NAME}, from this server's caches. The request chain has authorized the
+ * path; the caller must also be allowed to read the objects that the response is about.
  */
 public final class ExplainRoute implements ApiHandler {
     /** How many nodes a response details unless {@code limit} says otherwise. */
     public static final int LIMIT_DEFAULT = 10;
 
+    /** The path that explains a node, without the node's name. */
+    public static final String NODE_PREFIX = "/trireme/v1/explain/nodes/";
+
     private static final Pattern PATH =
             Pattern.compile("/trireme/v1/explain/namespaces/([^/]+)/pods/([^/]+)");
+    private static final Pattern NODE_PATH = Pattern.compile(NODE_PREFIX + "([^/]+)");
     private static final GroupResource PODS = new GroupResource("", "pods");
     private static final GroupResource NAMESPACES = new GroupResource("", "namespaces");
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -51,6 +56,7 @@ public final class ExplainRoute implements ApiHandler {
     private static final int TIME_SHARE = 5;
 
     private final PodEvaluator evaluator;
+    private final NodeLossExplainer losses;
     private final ObjectReader objects;
     private final Authorizer authorizer;
     private final ApiHandler otherPaths;
@@ -61,10 +67,12 @@ public final class ExplainRoute implements ApiHandler {
 
     public ExplainRoute(
             PodEvaluator evaluator,
+            NodeLossExplainer losses,
             ObjectReader objects,
             Authorizer authorizer,
             ApiHandler otherPaths) {
         this.evaluator = evaluator;
+        this.losses = losses;
         this.objects = objects;
         this.authorizer = authorizer;
         this.otherPaths = otherPaths;
@@ -81,22 +89,49 @@ public final class ExplainRoute implements ApiHandler {
                         URLEncoder.encode(namespace, UTF_8), URLEncoder.encode(name, UTF_8), limit);
     }
 
+    /** The path that explains the loss of a node. */
+    public static String nodeTarget(String name) {
+        return NODE_PREFIX + URLEncoder.encode(name, UTF_8);
+    }
+
     @Override
     public ApiReply handle(ApiRequest request, RequestInfo info, User user)
             throws InterruptedException {
         var path = PATH.matcher(request.path());
-        if (!path.matches()) {
+        var nodePath = NODE_PATH.matcher(request.path());
+        if (!path.matches() && !nodePath.matches()) {
             return otherPaths.handle(request, info, user);
         }
         if (!request.method().equals("GET")) {
             throw new ApiStatusException(ApiStatus.methodNotAllowed());
         }
-        int limit = limit(request);
-        Pod pod = requirePod(user, path.group(1), path.group(2));
+        Object explanation =
+                nodePath.matches()
+                        ? explainNode(user, nodePath.group(1))
+                        : explainPod(limit(request), user, path.group(1), path.group(2));
         return new ApiReply.Full(
                 200,
                 HttpHeaders.of("Content-Type", "application/json"),
-                JSON.writeValueAsBytes(explainInTurn(pod, limit)));
+                JSON.writeValueAsBytes(explanation));
+    }
+
+    private Explanation explainPod(int limit, User user, String namespace, String name)
+            throws InterruptedException {
+        require(user, PODS, namespace, name);
+        Pod pod = find(PODS, namespace, name, Pod.class);
+        return inTurn(
+                () ->
+                        new Explainer(pod, evaluator.evaluate(pod), this::namespaceLabels)
+                                .explain(limit));
+    }
+
+    private NodeLoss explainNode(User user, String name) throws InterruptedException {
+        require(user, NodeLossExplainer.NODES, "", name);
+        for (GroupResource resource : NodeLossExplainer.REVEALED) {
+            require(user, resource, "", "");
+        }
+        Node node = find(NodeLossExplainer.NODES, "", name, Node.class);
+        return inTurn(() -> losses.explain(node));
     }
 
     private static int limit(ApiRequest request) {
@@ -109,50 +144,72 @@ public final class ExplainRoute implements ApiHandler {
         return limit == 0 ? Integer.MAX_VALUE : limit;
     }
 
-    private Pod requirePod(User user, String namespace, String name) {
-        if (!authorizer
-                .decide(new Attributes(user, "get", true, namespace, "", "pods", "", name, ""))
-                .allowed()) {
+    /** Requires {@code get} on a named object, and otherwise {@code list} in all namespaces. */
+    private void require(User user, GroupResource resource, String namespace, String name) {
+        String verb = name.isEmpty() ? "list" : "get";
+        var attributes =
+                new Attributes(
+                        user,
+                        verb,
+                        true,
+                        namespace,
+                        resource.group(),
+                        resource.resource(),
+                        "",
+                        name,
+                        "");
+        if (!authorizer.decide(attributes).allowed()) {
+            String scope =
+                    namespace.isEmpty()
+                            ? "at the cluster scope"
+                            : "in the namespace \"" + namespace + '"';
             throw new ApiStatusException(
                     ApiStatus.forbidden(
-                            PODS,
+                            resource,
                             name,
-                            "User \"%s\" cannot get resource \"pods\" in API group \"\" in the namespace \"%s\""
-                                    .formatted(user.name(), namespace),
+                            "User \"%s\" cannot %s resource \"%s\" in API group \"%s\" %s"
+                                    .formatted(
+                                            user.name(),
+                                            verb,
+                                            resource.resource(),
+                                            resource.group(),
+                                            scope),
                             List.of()));
         }
-        return objects.find(PODS, namespace, name)
-                .map(tree -> ObjectCodec.fromTree(tree, Pod.class))
-                .orElseThrow(() -> new ApiStatusException(ApiStatus.notFound(PODS, name)));
     }
 
-    private Explanation explainInTurn(Pod pod, int limit) throws InterruptedException {
+    private <T> T find(GroupResource resource, String namespace, String name, Class<T> type) {
+        return objects.find(resource, namespace, name)
+                .map(tree -> ObjectCodec.fromTree(tree, type))
+                .orElseThrow(() -> new ApiStatusException(ApiStatus.notFound(resource, name)));
+    }
+
+    @FunctionalInterface
+    private interface SchedulerCall<T> {
+        T run() throws InterruptedException;
+    }
+
+    private <T> T inTurn(SchedulerCall<T> call) throws InterruptedException {
         if (!turn.tryLock(TURN_LIMIT.toNanos(), TimeUnit.NANOSECONDS)) {
             throw new ApiStatusException(
                     ApiStatus.tooManyRequests(
-                            "too many pods are being explained; try again later"));
+                            "too many explanations are under way; try again later"));
         }
         try {
             TimeUnit.NANOSECONDS.sleep(nextTurnNanos - System.nanoTime());
             long start = System.nanoTime();
-            Evaluation evaluation = evaluate(pod);
+            T result = call.run();
             nextTurnNanos =
                     start
                             + Math.min(
                                     TURN_LIMIT.toNanos(), TIME_SHARE * (System.nanoTime() - start));
-            return new Explainer(pod, evaluation, this::namespaceLabels).explain(limit);
-        } finally {
-            turn.unlock();
-        }
-    }
-
-    private Evaluation evaluate(Pod pod) throws InterruptedException {
-        try {
-            return evaluator.evaluate(pod);
+            return result;
         } catch (IllegalArgumentException e) {
             throw new ApiStatusException(ApiStatus.badRequest(e.getMessage()));
         } catch (IllegalStateException e) {
             throw new ApiStatusException(ApiStatus.unavailable(e.getMessage(), 1));
+        } finally {
+            turn.unlock();
         }
     }
 

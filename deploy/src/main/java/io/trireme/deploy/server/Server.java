@@ -44,6 +44,8 @@ import io.trireme.deploy.roles.Roles;
 import io.trireme.deploy.roles.Succession;
 import io.trireme.deploy.scheduling.BuiltInScheduler;
 import io.trireme.deploy.scheduling.ExplainRoute;
+import io.trireme.deploy.scheduling.NodeLossExplainer;
+import io.trireme.deploy.scheduling.NodeLossSurvey;
 import io.trireme.deploy.status.ClusterMonitor;
 import io.trireme.deploy.status.ClusterRoutes;
 import io.trireme.deploy.status.ElectedLeases;
@@ -190,9 +192,12 @@ public final class Server implements AutoCloseable {
                                         monitor,
                                         ready,
                                         encryption::plaintextReason));
+        var losses = new NodeLossExplainer(scheduler, resources.reader(), monitor::quorumWithout);
+        monitor.checkNodeLossWith(parts.add(new NodeLossSurvey(losses, resources.reader())));
         var ownRoutes =
                 new ExplainRoute(
                         scheduler,
+                        losses,
                         resources.reader(),
                         resources.authorizer(),
                         new ImageSourcesRoute(resources.reader())

@@ -16,6 +16,7 @@ import java.util.function.Function;
 /**
  * {@code /trireme/v1/cluster}, as {@code trireme-openapi.json} describes it. Pure.
  *
+ * @param nodeLoss what level 5 needs of the workloads
  * @param elected when the Raft leader's term began, if that is known
  * @param apiUrls finds the API of a server that has not reported it
  */
@@ -24,6 +25,7 @@ record ClusterDocument(
         ClusterVersion version,
         StoreSpace space,
         NodeCounts nodes,
+        Optional<String> nodeLoss,
         Optional<Instant> elected,
         Function<Member, Optional<String>> apiUrls) {
     private static final String FIRST_RELEASE = "0.1.0";
@@ -55,7 +57,9 @@ record ClusterDocument(
                 .put("real", nodes.real());
         writes(root.putObject("writes"));
         level(root.putObject("level"));
-        ClusterWarnings.of(view, space).forEach(root.putArray("warnings")::add);
+        ArrayNode warnings = root.putArray("warnings");
+        ClusterWarnings.of(view, space).forEach(warnings::add);
+        nodes.warnings().forEach(warnings::add);
         return root;
     }
 
@@ -156,7 +160,7 @@ record ClusterDocument(
     }
 
     private void level(ObjectNode into) {
-        var levels = HaLevels.of(HaLevels.Facts.of(view, nodes));
+        var levels = HaLevels.of(HaLevels.Facts.of(view, nodes), nodeLoss);
         ArrayNode list =
                 into.put("reached", levels.reached())
                         .put("next", levels.next().orElse(null))

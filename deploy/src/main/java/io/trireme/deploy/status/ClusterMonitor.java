@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -88,6 +89,18 @@ public final class ClusterMonitor implements AutoCloseable {
         thread.start();
     }
 
+    /** Makes level 5 depend on a check. Call it before {@link #start}. */
+    public void checkNodeLossWith(NodeLossCheck check) {
+        observer.checkNodeLossWith(check);
+    }
+
+    /**
+     * @param hosts the names and addresses of one machine
+     */
+    public QuorumLoss quorumWithout(Set<String> hosts) {
+        return QuorumLoss.of(observer.view(), hosts);
+    }
+
     ClusterObserver observer() {
         return observer;
     }
@@ -151,7 +164,10 @@ public final class ClusterMonitor implements AutoCloseable {
         outline = next;
         boolean watched = watchers.get() > 0;
         if (watched && (due || changed)) {
-            line = new Line(line.number() + 1, ClusterRoutes.line(observer.document(view)));
+            line =
+                    new Line(
+                            line.number() + 1,
+                            ClusterRoutes.line(observer.document(view, Duration.ZERO)));
             published.signal();
         }
         if (changed) {

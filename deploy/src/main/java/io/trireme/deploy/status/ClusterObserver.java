@@ -44,6 +44,7 @@ final class ClusterObserver implements AutoCloseable {
     private final ObjectReader objects;
     private final NodeCounter nodes;
     private final Runnable onChange;
+    private volatile NodeLossCheck nodeLoss = _ -> Optional.empty();
     private Optional<AutoCloseable> subscription = Optional.empty();
 
     /** The resource versions of the Leases when they were last read. Guarded by this. */
@@ -158,12 +159,23 @@ final class ClusterObserver implements AutoCloseable {
         return leases.views(this::findToken, System.nanoTime());
     }
 
-    ObjectNode document(ClusterView view) {
+    void checkNodeLossWith(NodeLossCheck check) {
+        nodeLoss = check;
+    }
+
+    /**
+     * @param limit how long to wait for a newer check of the nodes, if level 5 needs nothing else
+     */
+    ObjectNode document(ClusterView view, Duration limit) throws InterruptedException {
+        NodeCounts counts = nodes.counts();
+        boolean decisive =
+                HaLevels.of(HaLevels.Facts.of(view, counts)).reached() >= HaLevels.MACHINE_LOSS;
         return new ClusterDocument(
                         view,
                         store.clusterVersion(),
                         store.space(),
-                        nodes.counts(),
+                        counts,
+                        decisive ? nodeLoss.findNeed(limit) : Optional.empty(),
                         view.store()
                                 .leader()
                                 .flatMap(_ -> events.findElection(view.store().term())),

@@ -69,7 +69,7 @@ public final class ClusterRoutes {
         ClusterView view = observer.view();
         ObjectNode document =
                 switch (request.path()) {
-                    case CLUSTER -> observer.document(view);
+                    case CLUSTER -> observer.document(view, PEER_WAIT);
                     case LEADERS -> LeadershipDocuments.leaders(view);
                     case MEMBERS -> LeadershipDocuments.members(view);
                     default -> events(view.self(), after(request));

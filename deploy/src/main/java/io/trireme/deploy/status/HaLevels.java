@@ -5,11 +5,13 @@ import java.util.Optional;
 
 /**
  * The levels of high availability that configuration and present state provide for. Pure. A server
- * cannot see whether clients use a balancer or workloads are spread, so those are not checked.
+ * cannot see whether clients use a balancer, so that is not checked.
  *
  * @param levels from 0 to 6; none above the first unmet one is met
  */
 record HaLevels(List<Level> levels) {
+    static final int MACHINE_LOSS = 5;
+
     private static final int REAL_NODES_MIN = 2;
     private static final int SERVERS_MIN = 3;
 
@@ -24,7 +26,7 @@ record HaLevels(List<Level> levels) {
      * @param backups whether a server takes scheduled backups, has one, and its last attempt did
      *     not fail
      * @param schedulers the servers that run the built-in scheduler
-     * @param realNodes the ready nodes that are not hollow
+     * @param realNodes the ready nodes that are not hollow and can start pods
      * @param fastFailover whether all servers have {@code node-failover: fast}
      * @param upgradable whether no server is of the first release
      * @param renewable whether all servers can renew their certificates
@@ -71,7 +73,15 @@ record HaLevels(List<Level> levels) {
         }
     }
 
+    /** The levels that the cluster provides for, whatever its workloads are. */
     static HaLevels of(Facts facts) {
+        return of(facts, Optional.empty());
+    }
+
+    /**
+     * @param nodeLoss the finding of a {@link NodeLossCheck}
+     */
+    static HaLevels of(Facts facts, Optional<String> nodeLoss) {
         return ofOwnConditions(
                 List.of(
                         new Level(0, "survives a restart", Optional.empty()),
@@ -94,7 +104,10 @@ record HaLevels(List<Level> levels) {
                                 facts.schedulers() >= 2
                                         ? ""
                                         : "two ready servers that run the controller manager and the built-in scheduler"),
-                        level(5, "survives the loss of a machine", nodes(facts)),
+                        level(
+                                MACHINE_LOSS,
+                                "survives the loss of a machine",
+                                nodes(facts, nodeLoss)),
                         level(6, "survives maintenance", maintenance(facts))));
     }
 
@@ -127,11 +140,11 @@ record HaLevels(List<Level> levels) {
         return facts.failuresTolerated() > 0 ? "" : "one healthy store member more than a quorum";
     }
 
-    private static String nodes(Facts facts) {
+    private static String nodes(Facts facts, Optional<String> nodeLoss) {
         if (facts.realNodes() < REAL_NODES_MIN) {
             return "two ready nodes that run containers, and has " + facts.realNodes();
         }
-        return facts.fastFailover() ? "" : "node-failover: fast on every server";
+        return facts.fastFailover() ? nodeLoss.orElse("") : "node-failover: fast on every server";
     }
 
     private static String maintenance(Facts facts) {

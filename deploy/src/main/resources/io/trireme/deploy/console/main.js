@@ -76,8 +76,11 @@ const actions = {
     },
     node: (name) => {
         state.openNode =
-            state.openNode?.name === name ? null : { name, object: null, failure: null };
+            state.openNode?.name === name
+                ? null
+                : { name, object: null, failure: null, loss: null, lossFailure: null };
         session?.loadOpenNode();
+        session?.loadNodeLoss();
     },
 };
 

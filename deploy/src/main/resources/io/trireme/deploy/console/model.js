@@ -83,6 +83,33 @@
  */
 
 /**
+ * @typedef {object} NodeLoss
+ * @property {boolean} survives
+ * @property {{servers: string[], voters: number, needed: number, remaining: number, survives: boolean}} quorum
+ * @property {{namespace: string, name: string, endpoints: number}[]} services
+ * @property {LostPod[]} pods
+ * @property {{name: string, claim: string, reason: string}[]} volumes
+ */
+
+/**
+ * @typedef {object} LostPod
+ * @property {string} namespace
+ * @property {string} name
+ * @property {"unschedulable" | "stays" | "unknown" | "moves" | "ends"} outcome
+ * @property {string} reason
+ * @property {boolean} stopsWorkload
+ */
+
+/**
+ * @typedef {object} OpenNode
+ * @property {string} name
+ * @property {NodeObject | null} object
+ * @property {Failure | null} failure
+ * @property {NodeLoss | null} loss
+ * @property {Failure | null} lossFailure
+ */
+
+/**
  * @typedef {object} State
  * @property {boolean} proxied whether `trireme console` serves the page
  * @property {{rejected: boolean} | null} login present while the page asks for a credential
@@ -94,7 +121,7 @@
  * @property {number} timelineSeconds
  * @property {string} nodeFilter
  * @property {number} nodePage
- * @property {{name: string, object: NodeObject | null, failure: Failure | null} | null} openNode
+ * @property {OpenNode | null} openNode
  */
 
 /**

@@ -2,6 +2,7 @@
 
 import { h } from "./dom.js";
 import { UNKNOWN, count, number } from "./format.js";
+import { nodeLoss } from "./loss.js";
 import { feedBadge, panel, placeholder, replicatedBadge, status, table } from "./parts.js";
 
 /** @import {NodeRow, Snapshot, State} from "./model.js" */
@@ -120,7 +121,7 @@ function pageButton(label, value, pages) {
 }
 
 /** @param {NonNullable<State["openNode"]>} open */
-function details({ name, object, failure }) {
+function details({ name, object, failure, loss, lossFailure }) {
     if (!object || failure) {
         return h("p.note", {}, `${name}: ${failure?.message ?? "loading…"}`);
     }
@@ -147,5 +148,6 @@ function details({ name, object, failure }) {
                 h("dd", {}, lines.length > 0 ? lines.map((line) => h("code", {}, line)) : "None"),
             ]),
         ),
+        nodeLoss(loss, lossFailure),
     );
 }

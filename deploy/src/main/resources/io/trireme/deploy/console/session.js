@@ -77,6 +77,23 @@ export class Session {
         this.#listener.changed();
     }
 
+    /** It takes the scheduler's time, so it is read only when a node is opened. */
+    async loadNodeLoss() {
+        const open = this.#state.openNode;
+        if (!open) {
+            return;
+        }
+        const path = `/trireme/v1/explain/nodes/${encodeURIComponent(open.name)}`;
+        try {
+            for await (const loss of this.#read(path, this.#all.signal, 45)) {
+                open.loss = loss ?? open.loss;
+            }
+        } catch (error) {
+            open.lossFailure = failureOf(error);
+        }
+        this.#listener.changed();
+    }
+
     /**
      * @param {string} path
      * @param {AbortSignal} signal

@@ -75,6 +75,17 @@ final class ConsoleProxyIT {
     }
 
     @Test
+    void explanationOfANodeIsForwarded() throws Exception {
+        open(false);
+
+        assertStatus(200, send("GET /trireme/v1/explain/nodes/n1.example", HOST));
+
+        assertEquals(
+                "/trireme/v1/explain/nodes/n1.example",
+                first.requests.getLast().getRequestURI().toString());
+    }
+
+    @Test
     void otherMethodsPathsHostsAndOriginsAreNotForwarded() throws Exception {
         open(false);
         first.requests.clear();
@@ -83,6 +94,7 @@ final class ConsoleProxyIT {
         assertStatus(404, send("GET /api/v1/secrets", HOST));
         assertStatus(404, send("GET /api/v1/nodes/n1/proxy/pods", HOST));
         assertStatus(404, send("GET /api/v1/nodes/../secrets", HOST));
+        assertStatus(404, send("GET /trireme/v1/explain/nodes/..", HOST));
         assertStatus(403, send(CLUSTER));
         assertStatus(403, send(CLUSTER, "Host: localhost.example.org:8001"));
         assertStatus(403, send("GET /trireme/console/", "Host: example.org"));

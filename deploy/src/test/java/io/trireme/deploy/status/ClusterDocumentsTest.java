@@ -40,6 +40,7 @@ final class ClusterDocumentsTest {
                         new StoreSpace(usedBytes, 100, List.of()),
                         new NodeCounts(3, 2, 1, 1),
                         Optional.empty(),
+                        Optional.empty(),
                         member -> Optional.of("https://guessed-" + member.id()))
                 .toJson();
     }
@@ -422,6 +423,30 @@ final class ClusterDocumentsTest {
                                 .getBytes(UTF_8));
 
         assertEquals(new NodeCounts(4, 2, 3, 1), NodeCounts.of(nodes.valueStream().toList()));
+    }
+
+    @Test
+    void readyNodeThatCannotStartPodsIsNamedWithItsCauseAndNotCounted() {
+        var nodes =
+                Json.parse(
+                        """
+                [{"metadata":{"name":"a"},"status":{"conditions":[{"type":"Ready","status":"True"},
+                   {"type":"NetworkUnavailable","status":"False"},
+                   {"type":"SandboxUnavailable","status":"True","message":"no\\nbridge plugin"}]}},
+                 {"metadata":{"name":"b"},"status":{"conditions":[{"type":"Ready","status":"True"},
+                   {"type":"NetworkUnavailable","status":"True","message":"port 53 is in use"}]}}]
+                """
+                                .getBytes(UTF_8));
+
+        var counts = NodeCounts.of(nodes.valueStream().toList());
+
+        assertEquals(
+                List.of(
+                        "node a cannot start pods (SandboxUnavailable): no bridge plugin",
+                        "node b has a fault in its pod network, Services or DNS (NetworkUnavailable): port 53 is in use"),
+                counts.warnings());
+        assertEquals(2, counts.ready());
+        assertEquals(0, counts.realReady());
     }
 
     /** What a reader of the OpenAPI document expects is there, and nothing else. */

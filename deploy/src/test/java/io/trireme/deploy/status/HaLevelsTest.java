@@ -1,13 +1,16 @@
 package io.trireme.deploy.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 final class HaLevelsTest {
     private static final NodeCounts NODES = new NodeCounts(3, 3, 3, 3);
@@ -97,6 +100,31 @@ final class HaLevelsTest {
 
         cluster.server("s3").version = 1;
         assertEquals(4, HaLevels.of(HaLevels.Facts.of(cluster.view(), NODES)).reached());
+    }
+
+    @Test
+    void nodeWhoseLossWouldDoHarmKeepsTheClusterAtLevelFour() {
+        var facts = new HaLevels.Facts(true, 3, 1, 3, 3, 3, true, true, true);
+
+        var levels = HaLevels.of(facts, Optional.of("a second replica"));
+
+        assertEquals(4, levels.reached());
+        assertEquals(Optional.of("Level 5 needs a second replica."), levels.next());
+    }
+
+    @Test
+    void machineEndsTheQuorumIfItHasTwoServersOrAnotherIsDown() {
+        var cluster = new TestView();
+        assertEquals(
+                new QuorumLoss(List.of("s1"), 3, 2, 2, true),
+                QuorumLoss.of(cluster.view(), Set.of("s1")));
+        assertFalse(QuorumLoss.of(cluster.view(), Set.of("s1", "s2")).survives());
+
+        cluster.server("s3").contact = ServerView.Contact.REFUSED;
+
+        assertFalse(QuorumLoss.of(cluster.view(), Set.of("s1")).survives());
+        assertTrue(QuorumLoss.of(cluster.view(), Set.of("s3")).survives());
+        assertTrue(QuorumLoss.of(cluster.view(), Set.of("worker")).survives());
     }
 
     private static TestView withBackup() {

@@ -27,8 +27,10 @@ record SavedRead(StateKey key, boolean isList, String resourceVersion) {
                     "persistentvolumes",
                     "runtimeclasses");
 
-    private static final Set<String> COLLECTIONS =
+    /** The resources that are saved as whole lists. */
+    static final Set<String> COLLECTIONS =
             Set.of("nodes", "services", "endpointslices", "networkpolicies", "servicecidrs");
+
     private static final String BY_NAME = "metadata.name=";
 
     static Optional<SavedRead> of(ApiCall call, String nodeName) {

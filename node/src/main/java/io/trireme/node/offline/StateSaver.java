@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 
 /** The writer of the saved state. It reads the informers that the agent's parts already have. */
 final class StateSaver {
@@ -119,6 +120,10 @@ final class StateSaver {
             return Duration.ZERO;
         }
         files.recordContactIn(settings.boot());
+        // The files of a part that has been disabled would grow old.
+        files.retain(
+                resource -> SavedRead.COLLECTIONS.contains(resource) || pods.isEmpty(),
+                collections.stream().map(Collection::key).collect(Collectors.toSet()));
         long bytes = 0;
         // Pods come last, so that none is on disk before the policies that select it.
         for (Collection collection : collections) {

@@ -1,0 +1,132 @@
+package io.trireme.deploy.scheduling;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.trireme.apiserver.ObjectReader;
+import io.trireme.client.json.ObjectCodec;
+import io.trireme.controllers.workload.NodeStates;
+import io.trireme.deploy.status.NodeLossCheck;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import tools.jackson.databind.JsonNode;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The search for a node whose loss would do harm. It runs only on request, in rounds that cover a
+ * limited number of nodes. The next round goes on where the last one ended, which is at its finding
+ * if it had one.
+ */
+public final class NodeLossSurvey implements NodeLossCheck, AutoCloseable {
+    static final int NODES_PER_ROUND = 64;
+
+    private static final Logger log = LoggerFactory.getLogger(NodeLossSurvey.class);
+    private static final Duration REST_MIN = Duration.ofSeconds(2);
+
+    /** A round works for one part in so many of the time until the next may begin. */
+    private static final int TIME_SHARE = 20;
+
+    /** After this much work, a round leaves the scheduler as much time as each node took. */
+    private static final Duration BURST = Duration.ofMillis(500);
+
+    private final NodeLossExplainer explainer;
+    private final ObjectReader objects;
+    private final Duration restMin;
+
+    private volatile Optional<String> need =
+            Optional.of("the check of each node's loss, which is under way; ask again");
+
+    /** By {@link System#nanoTime}. */
+    private volatile long nextRoundNanos = System.nanoTime();
+
+    /** The next round begins at the first name that is not before this one. Owned by the round. */
+    private String position = "";
+
+    // Guarded by this.
+    private Optional<Thread> round = Optional.empty();
+    private boolean closed;
+
+    public NodeLossSurvey(NodeLossExplainer explainer, ObjectReader objects) {
+        this(explainer, objects, REST_MIN);
+    }
+
+    NodeLossSurvey(NodeLossExplainer explainer, ObjectReader objects, Duration restMin) {
+        this.explainer = explainer;
+        this.objects = objects;
+        this.restMin = restMin;
+    }
+
+    @Override
+    public Optional<String> findNeed(Duration limit) throws InterruptedException {
+        Optional<Thread> running = startIfDue();
+        if (running.isPresent()) {
+            var _ = running.get().join(limit);
+        }
+        return need;
+    }
+
+    private synchronized Optional<Thread> startIfDue() {
+        boolean idle = round.filter(Thread::isAlive).isEmpty();
+        if (idle && !closed && System.nanoTime() - nextRoundNanos >= 0) {
+            round = Optional.of(Thread.ofVirtual().name("node-loss-survey").start(this::run));
+        }
+        return round;
+    }
+
+    private void run() {
+        long start = System.nanoTime();
+        try {
+            need = survey(start);
+        } catch (InterruptedException _) {
+            log.atDebug().log("node loss survey canceled");
+        } catch (RuntimeException e) {
+            log.atDebug().setCause(e).log("node loss survey failed");
+            need = Optional.of("`trireme explain node` to work, which fails: " + e.getMessage());
+        }
+        long took = System.nanoTime() - start;
+        nextRoundNanos = start + Math.max(restMin.toNanos(), TIME_SHARE * took);
+    }
+
+    private Optional<String> survey(long start) throws InterruptedException {
+        List<Node> nodes =
+                objects.list(NodeLossExplainer.NODES, "").stream()
+                        .filter(node -> !node.at("/metadata/labels").has("trireme.io/hollow"))
+                        .sorted(
+                                Comparator.comparing(
+                                                (JsonNode node) ->
+                                                        name(node).compareTo(position) < 0)
+                                        .thenComparing(NodeLossSurvey::name))
+                        .map(node -> ObjectCodec.fromTree(node, Node.class))
+                        .filter(NodeStates::ready)
+                        .limit(NODES_PER_ROUND)
+                        .toList();
+        for (Node node : nodes) {
+            long before = System.nanoTime();
+            position = node.getMetadata().getName();
+            NodeLoss loss = explainer.explainWithoutVolumes(node);
+            if (!loss.survives()) {
+                return Optional.of(
+                        "workloads that survive any node's loss. That of %1$s would %2$s; see `trireme explain node %1$s`"
+                                .formatted(loss.name(), loss.harm()));
+            }
+            if (before - start > BURST.toNanos()) {
+                Thread.sleep(Duration.ofNanos(System.nanoTime() - before));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static String name(JsonNode node) {
+        return node.at("/metadata/name").asString("");
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        round.ifPresent(Thread::interrupt);
+    }
+}

@@ -1,0 +1,188 @@
+package io.trireme.deploy.scheduling;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.GroupResource;
+import io.trireme.api.codec.YamlTrees;
+import io.trireme.apiserver.ObjectReader;
+import io.trireme.client.json.ObjectCodec;
+import io.trireme.deploy.status.QuorumLoss;
+import io.trireme.scheduler.framework.DisplacedPod;
+import io.trireme.scheduler.framework.DisplacedPod.Fate;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.node.ObjectNode;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+final class NodeLossExplainerTest {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
+    private final StoredObjects objects = new StoredObjects();
+    private final Map<String, List<DisplacedPod>> displaced = new ConcurrentHashMap<>();
+    private final AtomicInteger evaluations = new AtomicInteger();
+    private final NodeLossExplainer explainer =
+            new NodeLossExplainer(
+                    node -> {
+                        evaluations.incrementAndGet();
+                        return displaced.getOrDefault(node, List.of());
+                    },
+                    objects,
+                    _ -> new QuorumLoss(List.of("s1"), 3, 2, 2, true));
+
+    private static ObjectNode tree(String yaml) {
+        return (ObjectNode) YamlTrees.parse(yaml.getBytes(UTF_8)).value();
+    }
+
+    private static DisplacedPod pod(String name, Fate fate, String detail, boolean hasPeer) {
+        boolean moves = fate == Fate.MOVES;
+        return new DisplacedPod(
+                ObjectCodec.fromTree(
+                        tree(
+                                "{metadata: {namespace: shop, name: %1$s, labels: {app: %1$s}, ownerReferences: [{kind: ReplicaSet, name: %1$s, controller: true}]}, spec: {}}"
+                                        .formatted(name)),
+                        Pod.class),
+                fate,
+                moves ? detail : "",
+                moves ? "" : detail,
+                hasPeer);
+    }
+
+    private Node addNode(String name) {
+        return ObjectCodec.fromTree(
+                objects.add(
+                        "nodes",
+                        "{metadata: {name: %s, labels: {host: %1$s, zone: z}}, status: {conditions: [{type: Ready, status: 'True'}]}}"
+                                .formatted(name)),
+                Node.class);
+    }
+
+    private void addService(String name, String endpoints) {
+        objects.add(
+                "services",
+                "{metadata: {namespace: shop, name: %s}, spec: {selector: {app: web}}}"
+                        .formatted(name));
+        objects.add(
+                "endpointslices",
+                "{metadata: {namespace: shop, labels: {kubernetes.io/service-name: %s}}, endpoints: [%s]}"
+                        .formatted(name, endpoints));
+    }
+
+    private void addVolume(String name, String key, String value) {
+        objects.add(
+                "persistentvolumes",
+                "{metadata: {name: %s}, spec: {claimRef: {namespace: shop, name: data}, nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: %s, operator: In, values: [%s]}]}]}}}}"
+                        .formatted(name, key, value));
+    }
+
+    @Test
+    void explanationNamesWhatDependsOnTheNodeAlone() throws InterruptedException {
+        Node node = addNode("a");
+        addNode("b");
+        String here = "{addresses: [10.0.1.2], nodeName: a}";
+        addService(
+                "alone",
+                here + ", {addresses: [10.0.2.2], nodeName: b, conditions: {ready: false}}");
+        addService("spread", here + ", {addresses: [10.0.2.2], nodeName: b}");
+        addService("empty", "");
+        addVolume("disk", "host", "a");
+        addVolume("zonal", "zone", "z");
+        addVolume("elsewhere", "host", "b");
+        objects.add(
+                "replicasets",
+                "{metadata: {namespace: shop, name: pinned}, spec: {template: {spec: {nodeName: a}}}}");
+        displaced.put(
+                "a",
+                List.of(
+                        pod("web", Fate.MOVES, "b", false),
+                        pod("pinned", Fate.MOVES, "b", false),
+                        pod("large", Fate.UNSCHEDULABLE, "1 Insufficient cpu", true)));
+
+        assertEquals(
+                """
+                The loss of a would interrupt 1 Service and stop 1 pod with no replica or replacement.
+                It runs s1. Without it, 2 of 3 voting members are healthy, and a quorum is 2.
+
+                Services with all their endpoints on it:
+                  SERVICE      ENDPOINTS
+                  shop/alone   1
+
+                Pods that fit nowhere else:
+                  POD          READY ELSEWHERE   REASON
+                  shop/large   yes               1 Insufficient cpu
+
+                Pods that will not move:
+                  POD           READY ELSEWHERE   REASON
+                  shop/pinned   no                its template sets nodeName
+
+                Volumes that cannot move:
+                  VOLUME   CLAIM       REASON
+                  disk     shop/data   its node affinity matches no other node
+
+                Pods that are replaced:
+                  POD        FITS ON
+                  shop/web   b
+                """,
+                NodeLossText.of(explainer.explain(node)));
+    }
+
+    @Test
+    void surveyCoversALargeClusterInRoundsAndKeepsItsFindingUntilItIsFixed() throws Exception {
+        for (int i = 100; i < 200; i++) {
+            addNode("n" + i);
+        }
+        displaced.put("n190", List.of(pod("bare", Fate.STAYS, "no controller", false)));
+        try (var survey = new NodeLossSurvey(explainer, objects, Duration.ZERO)) {
+            assertEquals(Optional.empty(), survey.findNeed(LIMIT));
+            assertEquals(NodeLossSurvey.NODES_PER_ROUND, evaluations.get());
+
+            var patiently = Awaitility.await().atMost(LIMIT);
+            String need = patiently.until(() -> survey.findNeed(LIMIT), Optional::isPresent).get();
+
+            assertTrue(need.endsWith("see `trireme explain node n190`"), need);
+            displaced.clear();
+            patiently.until(() -> survey.findNeed(LIMIT).isEmpty());
+        }
+    }
+
+    private static final class StoredObjects implements ObjectReader {
+        private final Map<String, List<ObjectNode>> byResource = new HashMap<>();
+
+        ObjectNode add(String resource, String yaml) {
+            ObjectNode object = tree(yaml);
+            byResource.computeIfAbsent(resource, _ -> new ArrayList<>()).add(object);
+            return object;
+        }
+
+        @Override
+        public List<ObjectNode> list(GroupResource resource, String namespace) {
+            return byResource.getOrDefault(resource.resource(), List.of());
+        }
+
+        @Override
+        public Optional<ObjectNode> find(GroupResource resource, String namespace, String name) {
+            return list(resource, namespace).stream()
+                    .filter(object -> object.at("/metadata/name").asString("").equals(name))
+                    .findFirst();
+        }
+
+        @Override
+        public AutoCloseable onChange(GroupResource resource, Runnable listener) {
+            throw new UnsupportedOperationException("explanations do not subscribe");
+        }
+    }
+}
