@@ -85,8 +85,8 @@ final class OfflineRebootIT {
                 """
                         .formatted(PASSWORD_BASE64));
         String poll =
-                "while :; do echo $(wget -qO- -T1 http://web || echo failed) >>/out/$HOSTNAME.calls; "
-                        + "cat /var/run/secrets/kubernetes.io/serviceaccount/token >/out/$HOSTNAME.token; sleep 1; done";
+                "while :; do echo $(timeout 2 wget -qO- http://web || echo failed) >>/out/$HOSTNAME.calls; "
+                        + "cat /var/run/secrets/kubernetes.io/serviceaccount/token >/out/$HOSTNAME.token; sleep 0.3; done";
         createPod("web", "node-2", "mkdir -p /w; echo $TEXT >/w/index.html; httpd -f -h /w", "");
         createPod("client", "node-1", poll, "");
         createPod("stranger", "node-1", poll, "");
@@ -101,6 +101,7 @@ final class OfflineRebootIT {
         RESUMED.forEach(namespace::awaitReady);
         WAITING.forEach(namespace::awaitReady);
         List.of("once", "deleted").forEach(namespace::awaitReady);
+        awaitCalls();
         await().until(() -> isSaved("node-1", "deleted") && isSaved("node-2", "web"));
         await().until(() -> isSaved("node-1", "db-0") && isSaved("node-1", "moved"));
         await().until(() -> isSaved("node-1", "client") && isSaved("node-1", "stranger"));
@@ -186,7 +187,7 @@ final class OfflineRebootIT {
                 .output(
                         "nft",
                         "add table ip outage; add chain ip outage input { type filter hook input priority 0; }; "
-                                + "add rule ip outage input ip saddr { %s } drop"
+                                + "add rule ip outage input ip saddr { %s } reject"
                                         .formatted(addresses));
         namespace.client().pods().withName("moved").withGracePeriod(0).delete();
         startStoppedProcesses();
@@ -194,7 +195,7 @@ final class OfflineRebootIT {
 
     /** The command fails if a node is not ready by then, and leaves all processes running. */
     private void startStoppedProcesses() throws Exception {
-        var _ = nodes.cluster().trireme("up", "--wait=15");
+        var _ = nodes.cluster().trireme("up", "--wait=12");
     }
 
     private void requireApplicationWithoutServers() throws Exception {
@@ -251,7 +252,7 @@ final class OfflineRebootIT {
         nodes.cluster().kill("server-2");
         nodes.cluster().kill("server-3");
         nodes.onGateway().output("nft", "delete table ip outage");
-        await().during(Duration.ofSeconds(15))
+        await().during(Duration.ofSeconds(10))
                 .until(() -> countInLog("node-1", "replacing the saved state") == 0);
         awaitCalls();
     }
