@@ -25,7 +25,8 @@ public final class NodeLossSurvey implements NodeLossCheck, AutoCloseable {
     static final int NODES_PER_ROUND = 64;
 
     private static final Logger log = LoggerFactory.getLogger(NodeLossSurvey.class);
-    private static final Duration REST_MIN = Duration.ofSeconds(2);
+    private static final Duration PERIOD_MIN = Duration.ofSeconds(2);
+    private static final Duration PERIOD_MAX = Duration.ofMinutes(5);
 
     /** A round works for one part in so many of the time until the next may begin. */
     private static final int TIME_SHARE = 20;
@@ -35,7 +36,7 @@ public final class NodeLossSurvey implements NodeLossCheck, AutoCloseable {
 
     private final NodeLossExplainer explainer;
     private final ObjectReader objects;
-    private final Duration restMin;
+    private final Duration periodMax;
 
     private volatile Optional<String> need =
             Optional.of("the check of each node's loss, which is under way; ask again");
@@ -51,13 +52,13 @@ public final class NodeLossSurvey implements NodeLossCheck, AutoCloseable {
     private boolean closed;
 
     public NodeLossSurvey(NodeLossExplainer explainer, ObjectReader objects) {
-        this(explainer, objects, REST_MIN);
+        this(explainer, objects, PERIOD_MAX);
     }
 
-    NodeLossSurvey(NodeLossExplainer explainer, ObjectReader objects, Duration restMin) {
+    NodeLossSurvey(NodeLossExplainer explainer, ObjectReader objects, Duration periodMax) {
         this.explainer = explainer;
         this.objects = objects;
-        this.restMin = restMin;
+        this.periodMax = periodMax;
     }
 
     @Override
@@ -88,7 +89,11 @@ public final class NodeLossSurvey implements NodeLossCheck, AutoCloseable {
             need = Optional.of("`trireme explain node` to work, which fails: " + e.getMessage());
         }
         long took = System.nanoTime() - start;
-        nextRoundNanos = start + Math.max(restMin.toNanos(), TIME_SHARE * took);
+        nextRoundNanos =
+                start
+                        + Math.min(
+                                periodMax.toNanos(),
+                                Math.max(PERIOD_MIN.toNanos(), TIME_SHARE * took));
     }
 
     private Optional<String> survey(long start) throws InterruptedException {
