@@ -15,6 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -77,6 +78,9 @@ final class StateFiles {
             byte[] content = encode(key, objects);
             replace(directory.resolve(key.fileName()), content);
             return content.length;
+        } catch (ClosedByInterruptException e) {
+            // The agent is stopping, perhaps for a reboot. The file is whole, and still needed.
+            throw e;
         } catch (IOException e) {
             remove(key);
             throw e;

@@ -49,6 +49,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** An agent's informers and reads across reboots and outages of a fake server. */
 final class OfflineStartTest {
@@ -277,6 +278,23 @@ final class OfflineStartTest {
         Pod later = addPod("zz", "configMapRef: {name: page}");
         eventually().until(() -> isSaved(StateKey.ofPod(later)));
         assertEquals(0, Files.getLastModifiedTime(podFile).toMillis());
+    }
+
+    @Test
+    void stopDuringASaveKeepsTheFile() throws Exception {
+        var files = new StateFiles(directory);
+        files.write(PAGE, Stream.of());
+
+        Thread.currentThread().interrupt();
+        try {
+            assertThrows(
+                    IOException.class,
+                    () -> files.write(PAGE, Stream.of(StateSaver.stableTree(web))));
+        } finally {
+            assertTrue(Thread.interrupted());
+        }
+
+        assertEquals(Optional.of(List.of()), files.read(PAGE));
     }
 
     @Test
