@@ -22,6 +22,8 @@ import io.trireme.controllers.ClusterKeys;
 import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.controllers.certificates.CertificateSigner;
 import io.trireme.deploy.address.Membership;
+import io.trireme.deploy.archive.Archive;
+import io.trireme.deploy.archive.ArchiveRoutes;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.AdvertisedAddress;
@@ -138,6 +140,8 @@ public final class Server implements AutoCloseable {
         scheduler.metrics().ifPresent(sources::add);
         var backups = parts.add(ScheduledBackups.start(config, store, clock));
         sources.add(backups);
+        var archive = parts.add(Archive.start(config, store, encryption, clock));
+        sources.add(archive.metrics());
         config.etcd()
                 .map(door -> parts.add(EtcdServer.open(etcdConfig(config, door), store)))
                 .ifPresent(
@@ -172,7 +176,14 @@ public final class Server implements AutoCloseable {
                 new MonitoringRoutes(
                         config.apiAdvertise(), store.members(), resources.reader(), kubelets);
         var report =
-                new OwnReport(config, TriremeRelease.VERSION, store, certificates, backups, health);
+                new OwnReport(
+                        config,
+                        TriremeRelease.VERSION,
+                        store,
+                        certificates,
+                        backups,
+                        archive::status,
+                        health);
         var monitor =
                 parts.add(
                         new ClusterMonitor(
@@ -201,7 +212,11 @@ public final class Server implements AutoCloseable {
                         resources.reader(),
                         resources.authorizer(),
                         new ImageSourcesRoute(resources.reader())
-                                .before(new SecretsRoutes(encryption).before(status)));
+                                .before(
+                                        new SecretsRoutes(encryption)
+                                                .before(
+                                                        new ArchiveRoutes(archive)
+                                                                .before(status))));
         var system = new CompletableFuture<ApiClient>();
         var joins =
                 new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);

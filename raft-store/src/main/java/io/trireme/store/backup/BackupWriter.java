@@ -3,6 +3,7 @@ package io.trireme.store.backup;
 import io.trireme.store.Bytes;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyValue;
+import io.trireme.store.LeaseId;
 import io.trireme.store.Revision;
 import io.trireme.store.core.AuthRows;
 import io.trireme.store.core.Lease;
@@ -19,8 +20,11 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Writes the state of a view of rows, record by record. One object per backup. */
@@ -30,10 +34,24 @@ public final class BackupWriter {
     private final MessageDigest digest = BackupFormat.digest();
     private final DigestOutputStream digested;
     private final DataOutputStream out;
+    private final BackupOrigin origin;
+    private final Revision revision;
+    private final Revision floor;
+    private final ClusterVersion version;
     private long sizeBytes;
+    private long leases;
     private long keys;
 
-    private BackupWriter(OutputStream target) {
+    private BackupWriter(
+            OutputStream target,
+            BackupOrigin origin,
+            Revision revision,
+            Revision floor,
+            ClusterVersion version) {
+        this.origin = origin;
+        this.revision = revision;
+        this.floor = floor;
+        this.version = version;
         this.digested = new DigestOutputStream(target, digest);
         this.out = new DataOutputStream(digested);
     }
@@ -45,18 +63,21 @@ public final class BackupWriter {
      */
     public static BackupSummary write(RowView rows, BackupOrigin origin, OutputStream target)
             throws IOException {
-        try {
-            return new BackupWriter(target).write(rows, origin);
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
+        StateHead head = StateHead.read(rows);
+        var state =
+                new State(
+                        head.revision(),
+                        head.floor(),
+                        VersionRow.read(rows),
+                        LeaseRows.all(rows),
+                        new StateReader(rows)::forEachLive);
+        return write(state, AuthRows.save(rows), origin, target);
     }
 
     /**
      * The state that a backup holds.
      *
      * @param floor the compact revision
-     * @param leases by id
      * @param keys passes each key to its argument, in key order
      */
     public record State(
@@ -69,66 +90,87 @@ public final class BackupWriter {
     /** Writes a state that is not in a store, and so has no users or roles. */
     public static BackupSummary write(State state, BackupOrigin origin, OutputStream target)
             throws IOException {
+        return write(state, List.of(), origin, target);
+    }
+
+    private static BackupSummary write(
+            State state, List<AuthRows.SavedRow> auth, BackupOrigin origin, OutputStream target)
+            throws IOException {
+        var writer =
+                new BackupWriter(target, origin, state.revision(), state.floor(), state.version());
+        var ttlSeconds = new HashMap<LeaseId, Long>();
+        state.leases().forEach(lease -> ttlSeconds.put(lease.id(), lease.ttlSeconds()));
+        writer.writeHead(ttlSeconds, auth);
         try {
-            return new BackupWriter(target).write(state, List.of(), origin);
+            state.keys().accept(writer::writeKey);
+            return writer.finish();
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
     }
 
-    private BackupSummary write(RowView rows, BackupOrigin origin) throws IOException {
-        StateHead head = StateHead.read(rows);
-        var state =
-                new State(
-                        head.revision(),
-                        head.floor(),
-                        VersionRow.read(rows),
-                        LeaseRows.all(rows),
-                        new StateReader(rows)::forEachLive);
-        return write(state, AuthRows.save(rows), origin);
+    /**
+     * Begins a backup whose keys arrive one by one. The caller adds them and finishes it.
+     *
+     * @param leases the TTL in seconds of each lease
+     * @param target should be buffered; is left open
+     */
+    public static BackupWriter begin(
+            BackupOrigin origin,
+            Revision revision,
+            ClusterVersion version,
+            Map<LeaseId, Long> leases,
+            List<AuthRows.SavedRow> auth,
+            OutputStream target)
+            throws IOException {
+        var writer = new BackupWriter(target, origin, revision, revision, version);
+        writer.writeHead(leases, auth);
+        return writer;
     }
 
-    private BackupSummary write(State state, List<AuthRows.SavedRow> auth, BackupOrigin origin)
+    private void writeHead(Map<LeaseId, Long> ttlSeconds, List<AuthRows.SavedRow> auth)
             throws IOException {
         out.write(BackupFormat.MAGIC);
-        ClusterVersion version = state.version();
         boolean initial = version.equals(ClusterVersion.INITIAL);
         int initialFormat = auth.isEmpty() ? BackupFormat.VERSION_PLAIN : BackupFormat.VERSION_AUTH;
         out.writeInt(initial ? initialFormat : BackupFormat.VERSION_CLUSTER);
         sizeBytes = (long) BackupFormat.MAGIC.length + Integer.BYTES;
-        writeOrigin(origin, state);
+        writeOrigin();
         if (!initial) {
             begin(BackupFormat.CLUSTER_VERSION, Integer.BYTES);
             out.writeInt(version.value());
         }
-        long leases = 0;
-        for (Lease lease : state.leases()) {
+        var ids = new ArrayList<>(ttlSeconds.keySet());
+        ids.sort((one, other) -> Long.compareUnsigned(one.value(), other.value()));
+        for (LeaseId id : ids) {
             begin(BackupFormat.LEASE, 2 * Long.BYTES);
-            out.writeLong(lease.id().value());
-            out.writeLong(lease.ttlSeconds());
+            out.writeLong(id.value());
+            out.writeLong(ttlSeconds.get(id));
             leases++;
         }
         for (AuthRows.SavedRow saved : auth) {
             writeAuth(saved);
         }
-        state.keys().accept(this::writeKey);
+    }
+
+    /** Writes the end of the file. */
+    public BackupSummary finish() throws IOException {
         begin(BackupFormat.END, 2 * Long.BYTES);
         out.writeLong(leases);
         out.writeLong(keys);
         pad();
         String sha256 = writeDigest();
-        return new BackupSummary(
-                origin, state.revision(), state.floor(), leases, keys, sizeBytes, sha256, version);
+        return new BackupSummary(origin, revision, floor, leases, keys, sizeBytes, sha256, version);
     }
 
-    private void writeOrigin(BackupOrigin origin, State state) throws IOException {
+    private void writeOrigin() throws IOException {
         byte[] cluster = origin.clusterId().getBytes(StandardCharsets.UTF_8);
         byte[] author = origin.createdBy().getBytes(StandardCharsets.UTF_8);
         begin(
                 BackupFormat.ORIGIN,
                 3L * Long.BYTES + 1 + 2 * Integer.BYTES + cluster.length + author.length);
-        out.writeLong(state.revision().value());
-        out.writeLong(state.floor().value());
+        out.writeLong(revision.value());
+        out.writeLong(floor.value());
         out.writeLong(origin.createdAt().toEpochMilli());
         out.writeByte(origin.confirmed() ? 1 : 0);
         out.writeInt(cluster.length);
@@ -146,7 +188,8 @@ public final class BackupWriter {
         out.write(value.array());
     }
 
-    private void writeKey(KeyValue entry) {
+    /** Adds a key, which must sort after the one before. */
+    public void writeKey(KeyValue entry) {
         Bytes key = entry.key();
         Bytes value = entry.value();
         try {
