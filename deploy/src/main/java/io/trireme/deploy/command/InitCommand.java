@@ -56,6 +56,7 @@ public final class InitCommand implements Callable<Integer> {
     private Path recoveryKey;
 
     @Mixin private RestoreSource source;
+    @Mixin private InitImport imported;
     @Mixin private MachineRun run;
 
     private record Report(
@@ -73,6 +74,7 @@ public final class InitCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "pass --restore and --recovery-key together");
         }
+        imported.requireValid();
         if (from == null) {
             if (source.hasPoint()) {
                 throw new ParameterException(
@@ -105,7 +107,10 @@ public final class InitCommand implements Callable<Integer> {
         return run.run(
                 machine -> {
                     MachineSpec own = options.spec(true);
-                    Init.JoinCommands join = new Init(machine, own, restore).run(lifetime);
+                    Init.JoinCommands join =
+                            imported.isGiven()
+                                    ? imported.init(machine, own, lifetime, run::say)
+                                    : new Init(machine, own, restore).run(lifetime);
                     String kubeconfig = MachineFiles.SYSTEM.adminKubeconfig().toString();
                     run.say(
                             """

@@ -35,6 +35,7 @@ import io.trireme.deploy.console.ConsolePage;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.encryption.SecretsRoutes;
 import io.trireme.deploy.history.HistoryRoutes;
+import io.trireme.deploy.images.ImageSourcesRoute;
 import io.trireme.deploy.join.JoinRoutes;
 import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.loopback.LoopbackTransport;
@@ -46,6 +47,8 @@ import io.trireme.deploy.roles.Roles;
 import io.trireme.deploy.roles.Succession;
 import io.trireme.deploy.scheduling.BuiltInScheduler;
 import io.trireme.deploy.scheduling.ExplainRoute;
+import io.trireme.deploy.scheduling.NodeLossExplainer;
+import io.trireme.deploy.scheduling.NodeLossSurvey;
 import io.trireme.deploy.status.ClusterMonitor;
 import io.trireme.deploy.status.ClusterRoutes;
 import io.trireme.deploy.status.ElectedLeases;
@@ -201,13 +204,20 @@ public final class Server implements AutoCloseable {
                                         monitor,
                                         ready,
                                         encryption::plaintextReason));
+        var losses = new NodeLossExplainer(scheduler, resources.reader(), monitor::quorumWithout);
+        monitor.checkNodeLossWith(parts.add(new NodeLossSurvey(losses, resources.reader())));
         var ownRoutes =
                 new ExplainRoute(
                         scheduler,
+                        losses,
                         resources.reader(),
                         resources.authorizer(),
-                        new SecretsRoutes(encryption)
-                                .before(new ArchiveRoutes(archive).before(status)));
+                        new ImageSourcesRoute(resources.reader())
+                                .before(
+                                        new SecretsRoutes(encryption)
+                                                .before(
+                                                        new ArchiveRoutes(archive)
+                                                                .before(status))));
         var system = new CompletableFuture<ApiClient>();
         var joins =
                 new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);

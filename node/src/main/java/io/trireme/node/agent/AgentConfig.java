@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Taint;
 import io.trireme.api.names.Names;
 import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.KubeletPolicy;
+import io.trireme.node.offline.SavedStateMode;
 import io.trireme.node.proxy.ProxyPorts;
 
 import java.net.InetAddress;
@@ -37,7 +38,34 @@ public record AgentConfig(
         Duration localVolumesRetention,
         DnsSettings dns,
         ProxyPorts proxyPorts,
-        Set<Part> disabled) {
+        Set<Part> disabled,
+        SavedStateMode savedState) {
+
+    /** The configuration of an agent that saves its state without Secrets. */
+    public AgentConfig(
+            JoinConfig join,
+            Path dataDirectory,
+            String nodeName,
+            List<InetAddress> nodeAddresses,
+            KubeletSettings kubelet,
+            Path cniConfigDirectory,
+            Path localVolumesDirectory,
+            DnsSettings dns,
+            ProxyPorts proxyPorts,
+            Set<Part> disabled) {
+        this(
+                join,
+                dataDirectory,
+                nodeName,
+                nodeAddresses,
+                kubelet,
+                cniConfigDirectory,
+                localVolumesDirectory,
+                dns,
+                proxyPorts,
+                disabled,
+                SavedStateMode.NO_SECRETS);
+    }
 
     /** A part of the agent that can be switched off. */
     public enum Part {
@@ -46,7 +74,8 @@ public record AgentConfig(
         NETWORK_POLICY,
         PROXY,
         LOAD_BALANCER,
-        DNS
+        DNS,
+        PEER_LIVENESS
     }
 
     /**
@@ -117,6 +146,8 @@ public record AgentConfig(
                     case LOAD_BALANCER -> runs(Part.PROXY);
                     // Another CNI plugin brings its own enforcement.
                     case NETWORK_POLICY -> runs(Part.NETWORK);
+                    // The proxy and the DNS server are the parts that avoid a dead node.
+                    case PEER_LIVENESS -> runs(Part.PROXY) || runs(Part.DNS);
                     case KUBELET, NETWORK, PROXY, DNS -> true;
                 };
     }

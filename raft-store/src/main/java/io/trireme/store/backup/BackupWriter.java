@@ -21,10 +21,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 
 /** Writes the state of a view of rows, record by record. One object per backup. */
 public final class BackupWriter {
@@ -63,15 +64,45 @@ public final class BackupWriter {
     public static BackupSummary write(RowView rows, BackupOrigin origin, OutputStream target)
             throws IOException {
         StateHead head = StateHead.read(rows);
+        var state =
+                new State(
+                        head.revision(),
+                        head.floor(),
+                        VersionRow.read(rows),
+                        LeaseRows.all(rows),
+                        new StateReader(rows)::forEachLive);
+        return write(state, AuthRows.save(rows), origin, target);
+    }
+
+    /**
+     * The state that a backup holds.
+     *
+     * @param floor the compact revision
+     * @param keys passes each key to its argument, in key order
+     */
+    public record State(
+            Revision revision,
+            Revision floor,
+            ClusterVersion version,
+            Iterable<Lease> leases,
+            Consumer<Consumer<KeyValue>> keys) {}
+
+    /** Writes a state that is not in a store, and so has no users or roles. */
+    public static BackupSummary write(State state, BackupOrigin origin, OutputStream target)
+            throws IOException {
+        return write(state, List.of(), origin, target);
+    }
+
+    private static BackupSummary write(
+            State state, List<AuthRows.SavedRow> auth, BackupOrigin origin, OutputStream target)
+            throws IOException {
         var writer =
-                new BackupWriter(
-                        target, origin, head.revision(), head.floor(), VersionRow.read(rows));
-        writer.writeHead(
-                LeaseRows.all(rows).stream()
-                        .collect(Collectors.toMap(Lease::id, Lease::ttlSeconds)),
-                AuthRows.save(rows));
+                new BackupWriter(target, origin, state.revision(), state.floor(), state.version());
+        var ttlSeconds = new HashMap<LeaseId, Long>();
+        state.leases().forEach(lease -> ttlSeconds.put(lease.id(), lease.ttlSeconds()));
+        writer.writeHead(ttlSeconds, auth);
         try {
-            new StateReader(rows).forEachLive(writer::writeKey);
+            state.keys().accept(writer::writeKey);
             return writer.finish();
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -79,7 +110,7 @@ public final class BackupWriter {
     }
 
     /**
-     * Begins a backup of a state that no store holds. The caller adds the keys and finishes it.
+     * Begins a backup whose keys arrive one by one. The caller adds them and finishes it.
      *
      * @param leases the TTL in seconds of each lease
      * @param target should be buffered; is left open
