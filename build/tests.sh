@@ -16,6 +16,7 @@ need_test_programs() {
   PATH=$PATH:/usr/sbin:/sbin
   need kubectl "tests drive the real kubectl" kubectl kubernetes-client
   need etcdctl "tests drive the real etcdctl" etcd-client
+  need_without_service etcd "tests import its snapshots" etcd-server
   need openssl "tests inspect certificates" openssl
   need gcc "tests build a library that delays fsync" build-essential gcc
   need setsid "it starts servers that outlive a command" util-linux
@@ -40,10 +41,19 @@ need_add_on_programs() {
   need_without_service docker-registry "tests pull images from it" docker-registry
   compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || need_stopped postgresql "tests fail a database over" pg_ctlcluster
   need_stopped patroni "tests let it elect a primary"
-  PATH=$PATH:$PWD/target/tools/traefik/bin
-  if command -v traefik >/dev/null; then return 0; fi
-  command -v micromamba >/dev/null || fail "traefik is missing; put it on the PATH, or install micromamba"
-  micromamba create -q -y -p "$PWD/target/tools/traefik" -c conda-forge traefik
+  need_from_conda_forge kube-apiserver kubernetes-server
+  need_from_conda_forge kube-controller-manager kubernetes-server
+  need_from_conda_forge traefik traefik
+  need_from_conda_forge minio minio-server
+  need_from_conda_forge helm kubernetes-helm
+}
+
+# need_from_conda_forge PROGRAM PACKAGE
+need_from_conda_forge() {
+  PATH=$PATH:$PWD/target/tools/$1/bin
+  if command -v "$1" >/dev/null; then return 0; fi
+  command -v micromamba >/dev/null || fail "$1 is missing; put it on the PATH, or install micromamba"
+  micromamba create -q -y -p "$PWD/target/tools/$1" -c conda-forge "$2"
 }
 
 lint() {

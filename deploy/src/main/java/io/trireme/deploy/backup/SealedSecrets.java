@@ -42,6 +42,11 @@ public record SealedSecrets(
      * @throws ConfigException if the server has no recovery key, or the file exists
      */
     public static Path write(ServerConfig config, Path backup) throws IOException {
+        return writeTo(config, beside(backup));
+    }
+
+    /** As {@link #write}, to a file of any name. */
+    public static Path writeTo(ServerConfig config, Path target) throws IOException {
         Path keyFile = RecoveryKey.file(config.pkiDir());
         if (Files.notExists(keyFile)) {
             throw new ConfigException(
@@ -55,13 +60,22 @@ public record SealedSecrets(
                         config.clusterId(),
                         SharedSecrets.readPresent(config.pkiDir()).files(),
                         config.backups().clusterSettings());
-        try (var file = NewFile.begin(beside(backup))) {
+        return secrets.writeTo(target, key);
+    }
+
+    /** Seals these secrets beside a backup, and reads them back. */
+    public Path write(Path backup, RecoveryKey key) throws IOException {
+        return writeTo(beside(backup), key);
+    }
+
+    private Path writeTo(Path target, RecoveryKey key) throws IOException {
+        try (var file = NewFile.begin(target)) {
             file.write(
                     out -> {
                         out.write(HEADER);
-                        out.write(key.seal(HEADER, JsonMapper.shared().writeValueAsBytes(secrets)));
+                        out.write(key.seal(HEADER, JsonMapper.shared().writeValueAsBytes(this)));
                     });
-            if (!unseal(file.part(), key).equals(secrets)) {
+            if (!unseal(file.part(), key).equals(this)) {
                 throw new IOException(file.part() + " does not hold what was written");
             }
             return file.keep();

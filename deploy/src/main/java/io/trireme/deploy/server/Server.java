@@ -22,6 +22,8 @@ import io.trireme.controllers.ClusterKeys;
 import io.trireme.controllers.ControllerManagerConfig;
 import io.trireme.controllers.certificates.CertificateSigner;
 import io.trireme.deploy.address.Membership;
+import io.trireme.deploy.archive.Archive;
+import io.trireme.deploy.archive.ArchiveRoutes;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.AdvertisedAddress;
@@ -32,6 +34,8 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.console.ConsolePage;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.encryption.SecretsRoutes;
+import io.trireme.deploy.history.HistoryRoutes;
+import io.trireme.deploy.images.ImageSourcesRoute;
 import io.trireme.deploy.join.JoinRoutes;
 import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.loopback.LoopbackTransport;
@@ -43,6 +47,8 @@ import io.trireme.deploy.roles.Roles;
 import io.trireme.deploy.roles.Succession;
 import io.trireme.deploy.scheduling.BuiltInScheduler;
 import io.trireme.deploy.scheduling.ExplainRoute;
+import io.trireme.deploy.scheduling.NodeLossExplainer;
+import io.trireme.deploy.scheduling.NodeLossSurvey;
 import io.trireme.deploy.status.ClusterMonitor;
 import io.trireme.deploy.status.ClusterRoutes;
 import io.trireme.deploy.status.ElectedLeases;
@@ -135,6 +141,8 @@ public final class Server implements AutoCloseable {
         scheduler.metrics().ifPresent(sources::add);
         var backups = parts.add(ScheduledBackups.start(config, store, clock));
         sources.add(backups);
+        var archive = parts.add(Archive.start(config, store, encryption, clock));
+        sources.add(archive.metrics());
         config.etcd()
                 .map(door -> parts.add(EtcdServer.open(etcdConfig(config, door), store)))
                 .ifPresent(
@@ -169,7 +177,14 @@ public final class Server implements AutoCloseable {
                 new MonitoringRoutes(
                         config.apiAdvertise(), store.members(), resources.reader(), kubelets);
         var report =
-                new OwnReport(config, TriremeRelease.VERSION, store, certificates, backups, health);
+                new OwnReport(
+                        config,
+                        TriremeRelease.VERSION,
+                        store,
+                        certificates,
+                        backups,
+                        archive::status,
+                        health);
         var monitor =
                 parts.add(
                         new ClusterMonitor(
@@ -189,15 +204,29 @@ public final class Server implements AutoCloseable {
                                         monitor,
                                         ready,
                                         encryption::plaintextReason));
+        var losses = new NodeLossExplainer(scheduler, resources.reader(), monitor::quorumWithout);
+        monitor.checkNodeLossWith(parts.add(new NodeLossSurvey(losses, resources.reader())));
         var ownRoutes =
                 new ExplainRoute(
                         scheduler,
+                        losses,
                         resources.reader(),
                         resources.authorizer(),
-                        new SecretsRoutes(encryption).before(status));
+                        new ImageSourcesRoute(resources.reader())
+                                .before(
+                                        new SecretsRoutes(encryption)
+                                                .before(
+                                                        new ArchiveRoutes(archive)
+                                                                .before(status))));
         var system = new CompletableFuture<ApiClient>();
         var joins =
                 new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);
+        var history =
+                new HistoryRoutes(
+                        archive.history(),
+                        resources.catalog(),
+                        resources.reader(),
+                        resources.authorizer());
         var pool = new PoolRoute(config);
         // Before the API server, so that it closes after the clients have been sent away.
         var virtualIp = parts.add(ApiVirtualIp.open(config, random, metrics));
@@ -221,7 +250,9 @@ public final class Server implements AutoCloseable {
                                                         "trireme",
                                                         joins.before(
                                                                 monitoring.before(
-                                                                        pool.before(ownRoutes))))),
+                                                                        pool.before(
+                                                                                history.before(
+                                                                                        ownRoutes)))))),
                                         metrics,
                                         sources,
                                         clock,

@@ -1,5 +1,6 @@
 package io.trireme.deploy.status;
 
+import io.trireme.deploy.archive.ArchiveStatus;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Members.Member;
 import io.trireme.store.StoreSpace;
@@ -8,14 +9,17 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
  * {@code /trireme/v1/cluster}, as {@code trireme-openapi.json} describes it. Pure.
  *
+ * @param nodeLoss what level 5 needs of the workloads
  * @param elected when the Raft leader's term began, if that is known
  * @param apiUrls finds the API of a server that has not reported it
  */
@@ -24,6 +28,7 @@ record ClusterDocument(
         ClusterVersion version,
         StoreSpace space,
         NodeCounts nodes,
+        Optional<String> nodeLoss,
         Optional<Instant> elected,
         Function<Member, Optional<String>> apiUrls) {
     private static final String FIRST_RELEASE = "0.1.0";
@@ -55,7 +60,9 @@ record ClusterDocument(
                 .put("real", nodes.real());
         writes(root.putObject("writes"));
         level(root.putObject("level"));
-        ClusterWarnings.of(view, space).forEach(root.putArray("warnings")::add);
+        ArrayNode warnings = root.putArray("warnings");
+        ClusterWarnings.of(view, space).forEach(warnings::add);
+        nodes.warnings().forEach(warnings::add);
         return root;
     }
 
@@ -141,6 +148,32 @@ record ClusterDocument(
                                 .anyMatch(one -> one.backups().scheduled()))
                 .put("last", text(newest.flatMap(ClusterDocument::lastBackup)))
                 .put("server", newest.map(ServerView::name).orElse(null));
+        List<ArchiveStatus.OffSite> offSite =
+                view.servers().stream()
+                        .flatMap(server -> server.details().stream())
+                        .flatMap(
+                                one ->
+                                        one
+                                                .backups()
+                                                .archive()
+                                                .flatMap(ArchiveStatus::offSite)
+                                                .stream())
+                        .toList();
+        Optional<Instant> time =
+                offSite.stream()
+                        .flatMap(one -> one.newest().stream())
+                        .max(Comparator.naturalOrder());
+        into.putObject("offSite")
+                .put("enabled", !offSite.isEmpty())
+                .put("last", text(time))
+                .put(
+                        "ageSeconds",
+                        Times.seconds(
+                                time.map(
+                                        last ->
+                                                last.isAfter(view.time())
+                                                        ? Duration.ZERO
+                                                        : Duration.between(last, view.time()))));
     }
 
     private void writes(ObjectNode into) {
@@ -156,7 +189,7 @@ record ClusterDocument(
     }
 
     private void level(ObjectNode into) {
-        var levels = HaLevels.of(HaLevels.Facts.of(view, nodes));
+        var levels = HaLevels.of(HaLevels.Facts.of(view, nodes), nodeLoss);
         ArrayNode list =
                 into.put("reached", levels.reached())
                         .put("next", levels.next().orElse(null))

@@ -4,10 +4,12 @@ import io.fabric8.kubernetes.api.model.Taint;
 import io.trireme.api.names.Names;
 import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.KubeletPolicy;
+import io.trireme.node.offline.SavedStateMode;
 import io.trireme.node.proxy.ProxyPorts;
 
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import java.util.function.Function;
  * @param dataDirectory holds the node's credentials and its pods' volumes
  * @param nodeAddresses the node's InternalIPs, the primary one first
  * @param localVolumesDirectory holds the volumes of the built-in local provisioner
+ * @param localVolumesRetention how long the data of a deleted one is kept
  */
 public record AgentConfig(
         JoinConfig join,
@@ -32,9 +35,37 @@ public record AgentConfig(
         KubeletSettings kubelet,
         Path cniConfigDirectory,
         Path localVolumesDirectory,
+        Duration localVolumesRetention,
         DnsSettings dns,
         ProxyPorts proxyPorts,
-        Set<Part> disabled) {
+        Set<Part> disabled,
+        SavedStateMode savedState) {
+
+    /** The configuration of an agent that saves its state without Secrets. */
+    public AgentConfig(
+            JoinConfig join,
+            Path dataDirectory,
+            String nodeName,
+            List<InetAddress> nodeAddresses,
+            KubeletSettings kubelet,
+            Path cniConfigDirectory,
+            Path localVolumesDirectory,
+            DnsSettings dns,
+            ProxyPorts proxyPorts,
+            Set<Part> disabled) {
+        this(
+                join,
+                dataDirectory,
+                nodeName,
+                nodeAddresses,
+                kubelet,
+                cniConfigDirectory,
+                localVolumesDirectory,
+                dns,
+                proxyPorts,
+                disabled,
+                SavedStateMode.NO_SECRETS);
+    }
 
     /** A part of the agent that can be switched off. */
     public enum Part {
@@ -43,7 +74,8 @@ public record AgentConfig(
         NETWORK_POLICY,
         PROXY,
         LOAD_BALANCER,
-        DNS
+        DNS,
+        PEER_LIVENESS
     }
 
     /**
@@ -114,6 +146,8 @@ public record AgentConfig(
                     case LOAD_BALANCER -> runs(Part.PROXY);
                     // Another CNI plugin brings its own enforcement.
                     case NETWORK_POLICY -> runs(Part.NETWORK);
+                    // The proxy and the DNS server are the parts that avoid a dead node.
+                    case PEER_LIVENESS -> runs(Part.PROXY) || runs(Part.DNS);
                     case KUBELET, NETWORK, PROXY, DNS -> true;
                 };
     }

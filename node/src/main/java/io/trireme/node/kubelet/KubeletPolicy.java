@@ -4,6 +4,7 @@ import io.trireme.api.pod.Amounts;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
 import io.trireme.node.kubelet.eviction.Signal;
 import io.trireme.node.kubelet.fence.Watchdog;
+import io.trireme.node.kubelet.image.ImageFiles;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.Sysctls;
@@ -27,8 +28,10 @@ public record KubeletPolicy(
         ImageGcConfig imageGc,
         ShutdownConfig shutdown,
         Sysctls sysctls,
-        Optional<Watchdog> fenceWatchdog) {
-    /** A policy without a watchdog. */
+        Optional<Watchdog> fenceWatchdog,
+        ImageFiles imageFiles) {
+
+    /** A policy without a watchdog, image archives or registry settings. */
     public KubeletPolicy(
             Optional<Path> manifestDirectory,
             EvictionConfig eviction,
@@ -36,7 +39,7 @@ public record KubeletPolicy(
             ImageGcConfig imageGc,
             ShutdownConfig shutdown,
             Sysctls sysctls) {
-        this(manifestDirectory, eviction, reserved, imageGc, shutdown, sysctls, Optional.empty());
+        this(manifestDirectory, eviction, reserved, imageGc, shutdown, sysctls, Optional.empty(), ImageFiles.NONE);
     }
 
     /** The amounts by which the node's allocatable resources are less than its capacity. */
