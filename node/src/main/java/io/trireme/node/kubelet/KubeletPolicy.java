@@ -39,7 +39,15 @@ public record KubeletPolicy(
             ImageGcConfig imageGc,
             ShutdownConfig shutdown,
             Sysctls sysctls) {
-        this(manifestDirectory, eviction, reserved, imageGc, shutdown, sysctls, Optional.empty(), ImageFiles.NONE);
+        this(
+                manifestDirectory,
+                eviction,
+                reserved,
+                imageGc,
+                shutdown,
+                sysctls,
+                Optional.empty(),
+                ImageFiles.NONE);
     }
 
     /** The amounts by which the node's allocatable resources are less than its capacity. */
