@@ -110,21 +110,13 @@ public final class OfflineStart implements AutoCloseable {
         }
     }
 
+    /** Reads wait for the decision, so the search must not end without one. */
     private void searchForServer() throws InterruptedException {
-        var patience = Deadline.in(settings.timing().serverWait());
-        while (!serverResponds()) {
-            if (patience.passed() && !contact.isOffline()) {
-                log.atWarn()
-                        .addKeyValue("directory", settings.directory())
-                        .log("no API server since the reboot; starting from the saved state");
-                contact.goOffline();
-            }
-            Thread.sleep(settings.timing().probeInterval());
-        }
-        if (contact.isOffline()) {
-            log.atInfo().log("an API server responds; replacing the saved state");
-        }
         try {
+            awaitServer();
+            if (contact.isOffline()) {
+                log.atInfo().log("an API server responds; replacing the saved state");
+            }
             recordContact();
         } catch (IOException e) {
             log.atError().setCause(e).log("cannot update the saved state");
@@ -133,10 +125,33 @@ public final class OfflineStart implements AutoCloseable {
         }
     }
 
-    /** The read needs a quorum. A refusal counts, since a revoked node must start nothing. */
+    /**
+     * A failure counts only if the one before it came after the wait. An attempt can outlast the
+     * wait, and it also fails when the balancer leaves a silent server for one that is ready.
+     */
+    private void awaitServer() throws InterruptedException {
+        var patience = Deadline.in(settings.timing().serverWait());
+        boolean overdue = false;
+        while (!serverResponds()) {
+            if (overdue && !contact.isOffline()) {
+                log.atWarn()
+                        .addKeyValue("directory", settings.directory())
+                        .log("no API server since the reboot; starting from the saved state");
+                contact.goOffline();
+            }
+            overdue = patience.passed();
+            Thread.sleep(settings.timing().probeInterval());
+        }
+    }
+
+    /**
+     * The read needs a quorum. A refusal counts, since a revoked node must start nothing. A 429
+     * does not: requests also pile up at a server that has no quorum.
+     */
     private boolean serverResponds() throws InterruptedException {
         try {
-            return servers.call(ApiCall.get("/api/v1/nodes/" + settings.nodeName())).status() < 500;
+            int status = servers.call(ApiCall.get("/api/v1/nodes/" + settings.nodeName())).status();
+            return status < 500 && status != 429;
         } catch (ApiUnreachableException e) {
             log.atDebug().addKeyValue("reason", e.getMessage()).log("no API server yet");
             return false;

@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.trireme.api.volume.LocalVolumeProtocol;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiResponse;
@@ -30,7 +31,10 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.client.testing.FakeApiServer;
+import io.trireme.node.kubelet.reference.FakeNode;
+import io.trireme.node.NodeContext;
 import io.trireme.node.RestoredVersion;
+import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
 
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +53,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** An agent's informers and reads across reboots and outages of a fake server. */
@@ -64,6 +69,7 @@ final class OfflineStartTest {
     /** The status with which the server rejects everything; 0 for no response, 200 for none. */
     private volatile int status = 200;
 
+    private final AtomicBoolean nextProbeFails = new AtomicBoolean();
     private volatile List<Pod> running = List.of();
     private OfflineStart start;
     private SharedInformers informers;
@@ -192,6 +198,73 @@ final class OfflineStartTest {
         assertThrows(
                 ApiUnreachableException.class,
                 () -> client.resource(Service.class).list("", ListOptions.ALL));
+    }
+
+    @Test
+    void oneFailedAttemptDoesNotStartTheSavedState() throws Exception {
+        saveFirstBoot(SavedStateMode.NO_SECRETS);
+        stopAgent();
+        nextProbeFails.set(true);
+
+        startAgent("second", SavedStateMode.NO_SECRETS);
+
+        var list = client.resource(Service.class).list("", ListOptions.ALL);
+        assertFalse(RestoredVersion.matches(list.resourceVersion()));
+    }
+
+    @Test
+    void throttlingIsNoSignOfAQuorum() throws Exception {
+        saveFirstBoot(SavedStateMode.NO_SECRETS);
+        stopAgent();
+        status = 429;
+
+        startAgent("second", SavedStateMode.NO_SECRETS);
+
+        assertEquals(200, client.call(ApiCall.get("/api/v1/services")).status());
+    }
+
+    @Test
+    void savedRequestCreatesNoLocalVolume(@TempDir Path root) throws Exception {
+        requestVolumes("pvc-1=Create");
+        saveFirstBoot(SavedStateMode.NO_SECRETS);
+        rebootOffline(SavedStateMode.NO_SECRETS);
+        var own = informers.informer(Node.class, InformerOptions.fields("metadata.name=n1"));
+        eventually().until(own::hasSynced);
+        requestVolumes("");
+        Path volumes = root.resolve("volumes");
+
+        try (var fake = new FakeNode();
+                var _ = LocalVolumeDirectories.open(volumes, Duration.ZERO, root, context(fake))) {
+            status = 200;
+            eventually()
+                    .until(() -> storedAnnotations().containsKey(LocalVolumeProtocol.DIRECTORY));
+        }
+
+        assertFalse(Files.exists(volumes));
+    }
+
+    private void requestVolumes(String requests) throws InterruptedException {
+        Node node = admin.resource(Node.class).require("", "n1");
+        node.getMetadata().setAnnotations(Map.of(LocalVolumeProtocol.REQUESTS, requests));
+        var _ = admin.resource(Node.class).update(node);
+    }
+
+    private Map<String, String> storedAnnotations() {
+        return server.stored(Node.class).getFirst().getMetadata().getAnnotations();
+    }
+
+    private NodeContext context(FakeNode fake) {
+        NodeContext other = fake.context;
+        return new NodeContext(
+                "n1",
+                other.nodeAddresses(),
+                client,
+                informers,
+                other.events(),
+                other.eventLoops(),
+                other.clock(),
+                other.random(),
+                other.metrics());
     }
 
     @Test
@@ -329,7 +402,8 @@ final class OfflineStartTest {
     private final class Network implements ApiTransport {
         @Override
         public ApiResponse call(ApiCall call) throws InterruptedException {
-            if (status == 0) {
+            boolean probe = call.pathAndQuery().equals("/api/v1/nodes/n1");
+            if (status == 0 || (probe && nextProbeFails.getAndSet(false))) {
                 throw ApiUnreachableException.withoutEffect("no route", null);
             }
             if (call.pathAndQuery().equals(StateKey.POOL.id())) {
