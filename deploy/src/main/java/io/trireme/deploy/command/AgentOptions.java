@@ -12,6 +12,7 @@ import io.trireme.node.agent.BootstrapToken;
 import io.trireme.node.agent.CaHash;
 import io.trireme.node.agent.JoinConfig;
 import io.trireme.node.linux.IpFamily;
+import io.trireme.node.offline.SavedStateMode;
 import io.trireme.node.proxy.ProxyPorts;
 
 import picocli.CommandLine.Mixin;
@@ -152,6 +153,12 @@ final class AgentOptions {
     private Path localVolumesDirectory = Path.of("/var/lib/trireme-volumes");
 
     @Option(
+            names = "--local-volumes-retention",
+            paramLabel = "DURATION",
+            description = "how long a deleted local volume's data is kept for undelete" + DEFAULT)
+    private String localVolumesRetention = "24h";
+
+    @Option(
             names = "--cluster-dns",
             paramLabel = "IP",
             description = "the pods' name server (default: the tenth address of the Service range)")
@@ -177,6 +184,14 @@ final class AgentOptions {
             description =
                     "parts not to run: kubelet, network, network-policy, proxy, load-balancer, dns, peer-liveness")
     private List<String> disabled = List.of();
+
+    @Option(
+            names = "--saved-state",
+            paramLabel = "MODE",
+            description =
+                    "what to keep on disk for a reboot without a control plane: none, no-secrets, all"
+                            + DEFAULT)
+    private String savedState = "no-secrets";
 
     @Mixin private KubeletPolicyOptions policy;
     @Mixin private CloudOptions cloud;
@@ -205,6 +220,7 @@ final class AgentOptions {
                         cloud.config()),
                 cniConfigDirectory.toAbsolutePath(),
                 localVolumesDirectory,
+                KubeletPolicyOptions.duration("--local-volumes-retention", localVolumesRetention),
                 new AgentConfig.DnsSettings(
                         Optional.ofNullable(clusterDns).map(text -> address("--cluster-dns", text)),
                         clusterDomain,
@@ -212,7 +228,21 @@ final class AgentOptions {
                 new ProxyPorts(
                         optionalPort("--proxy-health-port", proxyHealthPort),
                         optionalPort("--proxy-status-port", proxyStatusPort)),
-                disabled.stream().map(AgentOptions::part).collect(Collectors.toSet()));
+                disabled.stream().map(AgentOptions::part).collect(Collectors.toSet()),
+                savedStateMode());
+    }
+
+    private SavedStateMode savedStateMode() {
+        return switch (savedState) {
+            case "none" -> SavedStateMode.NONE;
+            case "no-secrets" -> SavedStateMode.NO_SECRETS;
+            case "all" -> SavedStateMode.ALL;
+            default ->
+                    throw new ConfigException(
+                            "--saved-state is \""
+                                    + savedState
+                                    + "\", but must be none, no-secrets or all");
+        };
     }
 
     private JoinConfig.TokenSource tokenSource() {

@@ -7,6 +7,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.Values;
 import io.trireme.node.kubelet.KubeletPolicy;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
+import io.trireme.node.kubelet.fence.Watchdog;
 import io.trireme.node.kubelet.image.ImageFiles;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.Sysctls;
@@ -147,6 +148,13 @@ final class KubeletPolicyOptions {
             description = "the last part of that time, for critical pods" + DEFAULT)
     private String shutdownCriticalPeriod = "0s";
 
+    @Option(
+            names = "--fence-watchdog",
+            paramLabel = "DEVICE",
+            description =
+                    "a watchdog device that resets the machine if fenced pods cannot be stopped (default: none)")
+    private String fenceWatchdog = "";
+
     /**
      * @throws ConfigException if a value is invalid
      */
@@ -173,6 +181,9 @@ final class KubeletPolicyOptions {
                                     "--shutdown-grace-period-critical-pods",
                                     shutdownCriticalPeriod)),
                     new Sysctls(unsafeSysctls),
+                    Optional.of(fenceWatchdog)
+                            .filter(text -> !text.isEmpty())
+                            .map(text -> Watchdog.inspect(Values.path(text), Watchdog.SYSFS)),
                     imageFiles());
         } catch (IllegalArgumentException e) {
             throw new ConfigException(e.getMessage(), e);
@@ -214,7 +225,7 @@ final class KubeletPolicyOptions {
         return new Amounts(amounts);
     }
 
-    private static Duration duration(String option, String text) {
+    static Duration duration(String option, String text) {
         return Durations.parse(text)
                 .filter(duration -> !duration.isNegative())
                 .orElseThrow(

@@ -3,6 +3,7 @@ package io.trireme.node.kubelet;
 import io.trireme.api.pod.Amounts;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
 import io.trireme.node.kubelet.eviction.Signal;
+import io.trireme.node.kubelet.fence.Watchdog;
 import io.trireme.node.kubelet.image.ImageFiles;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.HugePages;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
  *
  * @param manifestDirectory holds the manifests of static pods
  * @param reserved the resources that are kept from pods, for the agent and the system together
+ * @param fenceWatchdog resets the machine if the enforcer of fenced pods fails
  */
 public record KubeletPolicy(
         Optional<Path> manifestDirectory,
@@ -26,8 +28,10 @@ public record KubeletPolicy(
         ImageGcConfig imageGc,
         ShutdownConfig shutdown,
         Sysctls sysctls,
+        Optional<Watchdog> fenceWatchdog,
         ImageFiles imageFiles) {
 
+    /** A policy without a watchdog, image archives or registry settings. */
     public KubeletPolicy(
             Optional<Path> manifestDirectory,
             EvictionConfig eviction,
@@ -35,7 +39,15 @@ public record KubeletPolicy(
             ImageGcConfig imageGc,
             ShutdownConfig shutdown,
             Sysctls sysctls) {
-        this(manifestDirectory, eviction, reserved, imageGc, shutdown, sysctls, ImageFiles.NONE);
+        this(
+                manifestDirectory,
+                eviction,
+                reserved,
+                imageGc,
+                shutdown,
+                sysctls,
+                Optional.empty(),
+                ImageFiles.NONE);
     }
 
     /** The amounts by which the node's allocatable resources are less than its capacity. */
