@@ -157,6 +157,23 @@ final class LocalArchiveTest {
     }
 
     @Test
+    void turningEncryptionOnPurgesThePlaintext() throws IOException, InterruptedException {
+        EncryptionKey.addAll(
+                EncryptionKey.file(Files.createDirectories(directory.resolve("pki"))),
+                List.of(EncryptionKey.generate()));
+        String key = "/registry/core/secrets/default/s";
+        try (var server = new TestArchive(directory).start()) {
+            long plain = server.put(key, "{\"a\":1}").value();
+            assertEquals(List.of("{\"a\":1}"), server.values(key));
+
+            server.encryption.start();
+
+            TestArchive.await(() -> server.archive.status().purged() > plain);
+            assertEquals(List.of(), server.values(key));
+        }
+    }
+
+    @Test
     void shortDiskPausesTheArchiveUntilThereIsRoom() throws IOException, InterruptedException {
         try (var server = new TestArchive(directory).start()) {
             server.freeBytes = 1 << 20;
