@@ -56,8 +56,10 @@ final class SuspicionState {
                         });
             }
         }
+        // Nodes that return from a partition suspect the healthy side for a few more seconds.
+        boolean credible = status(reporter, now) == Status.UNSUSPECTED;
         for (String suspect : content.nodes()) {
-            if (!suspect.equals(reporter)) {
+            if (credible && !suspect.equals(reporter)) {
                 firstNamed
                         .computeIfAbsent(suspect, _ -> new HashMap<>())
                         .putIfAbsent(reporter, revision);

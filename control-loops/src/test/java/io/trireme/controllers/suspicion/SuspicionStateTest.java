@@ -67,6 +67,26 @@ final class SuspicionStateTest {
     }
 
     @Test
+    void nodesThatReturnFromAPartitionCannotBlameTheOtherSide() {
+        heartbeat();
+        report("x", "a", "b");
+        report("y", "a", "b");
+
+        state.heartbeat("a", ++revision, LEASE, now);
+        report("a", "x", "y");
+        report("b", "x", "y");
+        assertEquals(Status.UNSUSPECTED, status());
+
+        report("x");
+        report("y");
+        assertEquals(Status.UNSUSPECTED, status());
+
+        report("a", "x");
+        report("b", "x");
+        assertEquals(Status.UNREACHABLE, status());
+    }
+
+    @Test
     void reportExpiresThoughItsNodeIsWrittenAgain() {
         var unchanged = new SuspicionReport(List.of("x"), "then");
         state.report("a", unchanged, ++revision, now);
