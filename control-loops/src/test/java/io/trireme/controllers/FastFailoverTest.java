@@ -20,6 +20,7 @@ import io.trireme.client.informer.RequiredInformers;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.client.testing.FakeApiServer;
 import io.trireme.controllers.cache.ClusterCaches;
+import io.trireme.controllers.loop.ControlLoop;
 import io.trireme.controllers.loop.LeaderTerm;
 import io.trireme.controllers.loop.ManualLoop;
 import io.trireme.controllers.nodelifecycle.NodeLifecycleConfig;
@@ -49,6 +50,9 @@ final class FastFailoverTest {
     private final MetricRegistry metrics = new MetricRegistry();
     private final SharedInformers informers = new SharedInformers(client, new Random(1), metrics);
     private final ClusterCaches caches = ClusterCaches.of(new RequiredInformers(informers));
+    private final LeaderTerm term =
+            new LeaderTerm(client, EventRecorder.NONE, () -> now, () -> now);
+    private ControlLoop lifecycle;
     private ManualLoop<String> nodes;
     private ManualLoop<ObjectKey> evictions;
 
@@ -65,8 +69,8 @@ final class FastFailoverTest {
                         Duration.ofSeconds(60),
                         1,
                         Optional.of(Duration.ofSeconds(8)));
-        var term = new LeaderTerm(client, EventRecorder.NONE, () -> now, () -> now);
-        nodes = new ManualLoop<>(NodeLifecycleLoop.of(caches, config, 1, metrics, () -> now), term);
+        lifecycle = NodeLifecycleLoop.of(caches, config, 1, metrics, () -> now);
+        nodes = new ManualLoop<>(lifecycle, term);
         evictions = new ManualLoop<>(TaintEvictionLoop.of(caches, 1, metrics), term);
         informers.start();
         pass(3, "a", "b", "c");
@@ -103,13 +107,37 @@ final class FastFailoverTest {
     }
 
     @Test
-    void nodeThatItsPeersReportGetsOnly4SecondsAfterAnOutage() throws InterruptedException {
-        assertEquals("ready", pass(3.75));
+    void reportedNodeHasAWholeGracePeriodToReconnectAfterAnOutage() throws InterruptedException {
+        assertEquals("ready", pass(19.75));
         reportNodeA();
 
-        assertEquals("ready", pass(4, "b", "c"));
-        assertEquals("unready", pass(0.5, "b", "c"));
-        assertEquals("evicted", pass(2, "b", "c"));
+        assertEquals("ready", pass(8, "b", "c"));
+        assertEquals("ready", pass(12, "a", "b", "c"));
+    }
+
+    @Test
+    void newLeaderContinuesTheGracePeriodOfAReportedNode() throws InterruptedException {
+        assertEquals("ready", pass(2.75, "b", "c"));
+        reportNodeA();
+        changeLeader();
+
+        assertEquals("ready", pass(5, "b", "c"));
+        assertEquals("unready", pass(0.25, "b", "c"));
+    }
+
+    @Test
+    void newLeaderRestartsTheGracePeriodOfAnyOtherNode() throws InterruptedException {
+        assertEquals("ready", pass(2.75, "b", "c"));
+        changeLeader();
+
+        assertEquals("ready", pass(9, "b", "c"));
+        assertEquals("unready", pass(0.25, "b", "c"));
+    }
+
+    /** The new leader sees each other node's first change only with its second heartbeat. */
+    private void changeLeader() throws InterruptedException {
+        nodes = new ManualLoop<>(lifecycle, term);
+        nodes.wake("a");
     }
 
     /** The handlers have seen the first reports once the cache shows their renewals. */

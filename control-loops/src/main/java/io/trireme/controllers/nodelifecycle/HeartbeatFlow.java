@@ -40,21 +40,6 @@ final class HeartbeatFlow {
                 .plus(gracePeriod);
     }
 
-    /**
-     * The same for a node that its peers cannot reach either. An outage or a new leader does not
-     * explain its silence, so it gets only half a grace period after them. It still gets a whole
-     * one after its last heartbeat.
-     *
-     * @param firstSeen when this leader first saw the last heartbeat
-     * @param silence the time since this process saw it, which may have been on standby
-     */
-    Instant suspectSilentAt(Instant firstSeen, Duration silence, Instant now) {
-        return Collections.max(
-                List.of(
-                        now.minus(silence).plus(gracePeriod),
-                        silentAt(firstSeen, now).minus(gracePeriod.dividedBy(2))));
-    }
-
     private boolean isPaused(Instant now) {
         return lastHeard.plus(pauseMax).isBefore(now);
     }

@@ -54,7 +54,7 @@ public final class NodeLifecycleLoop {
 
     private final ClusterCaches caches;
     private final NodeLifecycleConfig config;
-    private final SuspectedNodes suspected;
+    private final Optional<ReportedSilence> reported;
     private final LeaderTerm term;
     private final ResourceClient<Node> nodes;
     private final ResourceClient<Pod> pods;
@@ -79,11 +79,11 @@ public final class NodeLifecycleLoop {
     private NodeLifecycleLoop(
             ClusterCaches caches,
             NodeLifecycleConfig config,
-            SuspectedNodes suspected,
+            Optional<ReportedSilence> reported,
             LeaderTerm term) {
         this.caches = caches;
         this.config = config;
-        this.suspected = suspected;
+        this.reported = reported;
         this.term = term;
         this.flow = config.fastGracePeriod().map(HeartbeatFlow::new);
         this.nodes = term.client().resource(Node.class);
@@ -107,7 +107,9 @@ public final class NodeLifecycleLoop {
         caches.nodes().addHandler(Handlers.each(node -> queue.add(node.getMetadata().getName())));
         caches.nodeLeases()
                 .addHandler(Handlers.each(lease -> queue.add(lease.getMetadata().getName())));
-        var suspected = SuspectedNodes.watch(caches, monotonic, queue::add);
+        Optional<ReportedSilence> reported =
+                config.fastGracePeriod()
+                        .map(grace -> new ReportedSilence(caches, grace, monotonic, queue::add));
         return new QueueLoop<>(
                 NAME,
                 COMPONENT,
@@ -116,7 +118,7 @@ public final class NodeLifecycleLoop {
                 term -> {
                     // Every node needs its first look in this term, or its silence goes unnoticed.
                     caches.nodes().list().forEach(node -> queue.add(node.getMetadata().getName()));
-                    return new NodeLifecycleLoop(caches, config, suspected, term)::reconcile;
+                    return new NodeLifecycleLoop(caches, config, reported, term)::reconcile;
                 });
     }
 
@@ -157,12 +159,12 @@ public final class NodeLifecycleLoop {
                 : Optional.empty();
     }
 
+    /** A reported node may have used up time on standby, but this leader waits at least half. */
     private Instant fastSilentAt(String name, Sign sign, Instant now) {
-        HeartbeatFlow heartbeats = flow.orElseThrow();
-        Instant usual = heartbeats.silentAt(sign.seen(), now);
-        return suspected
-                .findSilence(name)
-                .map(silence -> heartbeats.suspectSilentAt(sign.seen(), silence, now))
+        Instant usual = flow.orElseThrow().silentAt(sign.seen(), now);
+        Instant earliest = usual.minus(config.fastGracePeriod().orElseThrow().dividedBy(2));
+        return reported.flatMap(silence -> silence.findTimeLeft(name))
+                .map(left -> Collections.max(List.of(now.plus(left), earliest)))
                 .filter(usual::isAfter)
                 .orElse(usual);
     }

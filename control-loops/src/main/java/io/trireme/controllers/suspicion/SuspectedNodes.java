@@ -66,12 +66,9 @@ public final class SuspectedNodes {
         return suspected;
     }
 
-    /** The time since the last heartbeat of a node that its peers agree is unreachable. */
-    public synchronized Optional<Duration> findSilence(String node) {
-        Instant now = clock.instant();
-        return state.findLastHeartbeat(node)
-                .filter(_ -> state.status(node, now) == Status.UNREACHABLE)
-                .map(last -> Duration.between(last, now));
+    /** When the last heartbeat arrived, for a node that its peers agree is unreachable. */
+    public synchronized Optional<Instant> findSilentSince(String node) {
+        return state.findLastHeartbeat(node).filter(_ -> status(node) == Status.UNREACHABLE);
     }
 
     synchronized Status status(String node) {
