@@ -47,6 +47,7 @@ need_add_on_programs() {
   fi
   need_from_conda_forge traefik traefik
   need_from_conda_forge minio minio-server
+  need_from_conda_forge helm kubernetes-helm
 }
 
 # need_from_conda_forge PROGRAM PACKAGE

@@ -34,6 +34,7 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.console.ConsolePage;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.encryption.SecretsRoutes;
+import io.trireme.deploy.history.HistoryRoutes;
 import io.trireme.deploy.images.ImageSourcesRoute;
 import io.trireme.deploy.join.JoinRoutes;
 import io.trireme.deploy.join.PeerMarker;
@@ -46,6 +47,8 @@ import io.trireme.deploy.roles.Roles;
 import io.trireme.deploy.roles.Succession;
 import io.trireme.deploy.scheduling.BuiltInScheduler;
 import io.trireme.deploy.scheduling.ExplainRoute;
+import io.trireme.deploy.scheduling.NodeLossExplainer;
+import io.trireme.deploy.scheduling.NodeLossSurvey;
 import io.trireme.deploy.status.ClusterMonitor;
 import io.trireme.deploy.status.ClusterRoutes;
 import io.trireme.deploy.status.ElectedLeases;
@@ -201,9 +204,12 @@ public final class Server implements AutoCloseable {
                                         monitor,
                                         ready,
                                         encryption::plaintextReason));
+        var losses = new NodeLossExplainer(scheduler, resources.reader(), monitor::quorumWithout);
+        monitor.checkNodeLossWith(parts.add(new NodeLossSurvey(losses, resources.reader())));
         var ownRoutes =
                 new ExplainRoute(
                         scheduler,
+                        losses,
                         resources.reader(),
                         resources.authorizer(),
                         new ImageSourcesRoute(resources.reader())
@@ -215,6 +221,12 @@ public final class Server implements AutoCloseable {
         var system = new CompletableFuture<ApiClient>();
         var joins =
                 new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);
+        var history =
+                new HistoryRoutes(
+                        archive.history(),
+                        resources.catalog(),
+                        resources.reader(),
+                        resources.authorizer());
         var pool = new PoolRoute(config);
         // Before the API server, so that it closes after the clients have been sent away.
         var virtualIp = parts.add(ApiVirtualIp.open(config, random, metrics));
@@ -238,7 +250,9 @@ public final class Server implements AutoCloseable {
                                                         "trireme",
                                                         joins.before(
                                                                 monitoring.before(
-                                                                        pool.before(ownRoutes))))),
+                                                                        pool.before(
+                                                                                history.before(
+                                                                                        ownRoutes)))))),
                                         metrics,
                                         sources,
                                         clock,
