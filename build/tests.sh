@@ -39,12 +39,10 @@ need_test_programs() {
 need_add_on_programs() {
   need curl "tests call an Ingress with it" curl
   need_without_service docker-registry "tests pull images from it" docker-registry
-  PATH=$PATH:$PWD/target/tools/kubernetes/bin
-  if ! command -v kube-apiserver >/dev/null || ! command -v kube-controller-manager >/dev/null; then
-    command -v micromamba >/dev/null ||
-      fail "kube-apiserver or kube-controller-manager is missing; put both on the PATH, or install micromamba"
-    micromamba create -q -y -p "$PWD/target/tools/kubernetes" -c conda-forge kubernetes-server
-  fi
+  compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || need_stopped postgresql "tests fail a database over" pg_ctlcluster
+  need_stopped patroni "tests let it elect a primary"
+  need_from_conda_forge kube-apiserver kubernetes-server
+  need_from_conda_forge kube-controller-manager kubernetes-server
   need_from_conda_forge traefik traefik
   need_from_conda_forge minio minio-server
   need_from_conda_forge helm kubernetes-helm
