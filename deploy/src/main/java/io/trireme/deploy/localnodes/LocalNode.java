@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -162,6 +163,7 @@ final class LocalNode {
         Files.writeString(tokenFile, "");
         Files.setAttribute(tokenFile, "unix:mode", 0b110_000_000);
         Files.writeString(tokenFile, token);
+        linkRegistryConfig();
         var addresses = new AddressPlan(cluster.layout());
         String servers =
                 cluster.layout().servers().stream()
@@ -184,6 +186,15 @@ final class LocalNode {
                         "--image-gc-high-threshold=100",
                         "--node-ip=" + addresses.node(name),
                         "--cluster-dns=" + AddressPlan.DNS_SERVICE));
+    }
+
+    /** The agents of earlier releases would reject {@code --registry-config}. */
+    private void linkRegistryConfig() throws IOException {
+        Path link = namespaces().file("/etc/trireme/registries.yaml");
+        if (Files.notExists(link, LinkOption.NOFOLLOW_LINKS)) {
+            Files.createDirectories(link.getParent());
+            Files.createSymbolicLink(link, cluster.folder().resolve("registries.yaml"));
+        }
     }
 
     private Cgroup daemons() {

@@ -29,10 +29,9 @@ rm -rf /etc/cni /etc/hosts /etc/resolv.conf /etc/hostname
 mkdir -p /etc/cni/net.d
 cp "$cluster/$name/hosts" /etc/
 echo "$name" >/etc/hostname
-# All nodes have the cluster's registries, and never the host's.
+# The host's settings do not apply. The agent writes to certs.d when containerd reports no directory.
 rm -rf /etc/trireme /etc/containerd
-mkdir /etc/trireme /etc/containerd
-ln -s "$cluster/registries.yaml" /etc/trireme/
+mkdir /etc/containerd
 ln -s "$cluster/certs.d" /etc/containerd/
 
 # Mounted again, the cgroup hierarchies have the node's cgroup as their root.
