@@ -10,12 +10,14 @@ import io.trireme.node.kubelet.image.Manifests.Descriptor;
 
 import tools.jackson.databind.JsonNode;
 
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -80,6 +82,7 @@ final class ImageStream {
             throws IOException {
         ImageStream received = readDocuments(new DataInputStream(in));
         List<byte[]> documents = received.documents;
+        InputStream blobs = in;
         var names = new ArrayList<>(List.of(image.canonical()));
         if (Manifests.describe(documents.getFirst()).digest().equals(digest)) {
             names.add(image.withDigest(digest).canonical());
@@ -87,6 +90,8 @@ final class ImageStream {
                 && received.blobs.getFirst().digest().equals(digest)) {
             // Nothing vouches for the sender's manifest, and containerd might read more into it.
             documents = List.of(Manifests.manifestOf(received.blobs));
+            byte[] config = received.readConfiguration(in);
+            blobs = new SequenceInputStream(new ByteArrayInputStream(config), in);
         } else {
             throw mismatch(digest);
         }
@@ -99,7 +104,7 @@ final class ImageStream {
         }
         Tar.write(archive, "oci-layout", "{\"imageLayoutVersion\":\"1.0.0\"}".getBytes(UTF_8));
         for (Descriptor blob : received.distinctBlobs()) {
-            Tar.write(archive, path(blob), blob.size(), out -> copyVerified(in, blob, out));
+            writeVerified(blobs, blob, archive);
         }
         for (byte[] document : documents) {
             Tar.write(archive, path(Manifests.describe(document)), document);
@@ -137,6 +142,21 @@ final class ImageStream {
         } catch (EOFException e) {
             throw new IOException("the transfer ended within a manifest", e);
         }
+    }
+
+    /** Without this check, the digest's manifest could pass as an empty image's configuration. */
+    private byte[] readConfiguration(InputStream in) throws IOException {
+        byte[] config = in.readNBytes((int) Math.min(blobs.getFirst().size(), Manifests.BYTES_MAX));
+        JsonNode layers = Manifests.parse(config).at("/rootfs/diff_ids");
+        if (!layers.isArray() || layers.size() != blobs.size() - 1) {
+            throw mismatch(blobs.getFirst().digest());
+        }
+        return config;
+    }
+
+    private static void writeVerified(InputStream in, Descriptor blob, OutputStream archive)
+            throws IOException {
+        Tar.write(archive, path(blob), blob.size(), out -> copyVerified(in, blob, out));
     }
 
     private static void copyVerified(InputStream in, Descriptor blob, OutputStream out)

@@ -28,7 +28,7 @@ final class ImageStreamTest implements ImageStream.Store {
 
     private final Map<String, byte[]> blobs = new HashMap<>();
     private final ByteArrayOutputStream archive = new ByteArrayOutputStream();
-    private final String config = add("{`os`:`linux`}");
+    private final String config = add("{`rootfs`:{`diff_ids`:[`a`,`a`]}}");
     private final String layer = add("the layer");
     private final String manifest = manifest(entry(layer, LAYER), "");
     private final String index = index(manifest);
@@ -144,6 +144,17 @@ final class ImageStreamTest implements ImageStream.Store {
         String root = entries().path(0).path("digest").stringValue();
         JsonNode rebuilt = Manifests.parse(file("blobs/" + root.replace(':', '/')));
         assertEquals(List.of(config, layer, layer), rebuilt.findValuesAsString("digest"));
+    }
+
+    @Test
+    void manifestDoesNotPassAsTheConfigurationOfAnEmptyImage() throws Exception {
+        for (String digest : List.of(manifest, config)) {
+            String empty = add("{`config`:{%s},`layers`:[]}".formatted(entry(digest, "config")));
+
+            assertEquals(
+                    "the content does not match " + digest,
+                    rejection(send(empty), "app:1", digest));
+        }
     }
 
     @Test
