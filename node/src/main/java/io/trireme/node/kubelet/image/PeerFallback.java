@@ -6,14 +6,20 @@ import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.task.Tasks;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -21,10 +27,11 @@ import java.util.regex.Pattern;
  * always decides, however slow its downloads are.
  *
  * <p>CRI reports no progress, so a pull that waits for a silent registry looks like a large
- * download. A probe tells them apart. The pull goes on during the transfer, and the first result
- * counts.
+ * download. A probe tells them apart. The registry is tried throughout the transfer, and the first
+ * result counts. Any thread may call it.
  */
-record PeerFallback(PeerImages peers, Timing timing) {
+final class PeerFallback {
+    private static final Logger log = LoggerFactory.getLogger(PeerFallback.class);
     private static final String NO_RESPONSE = "failed to do request";
 
     /** containerd reports these only as text. Each has a space, which no image name can have. */
@@ -44,6 +51,20 @@ record PeerFallback(PeerImages peers, Timing timing) {
                 new Timing(Duration.ofSeconds(1), Duration.ofSeconds(3), Duration.ofSeconds(20));
     }
 
+    private final PeerImages peers;
+    private final Timing timing;
+
+    /** By registry. The pulls share them, since each pod of a full node may be waiting for one. */
+    private final Map<String, CompletableFuture<Boolean>> probes = new ConcurrentHashMap<>();
+
+    /** Never closed: each probe ends at its timeout. */
+    private final Tasks probing = new Tasks();
+
+    PeerFallback(PeerImages peers, Timing timing) {
+        this.peers = peers;
+        this.timing = timing;
+    }
+
     static boolean isUnavailable(Throwable failure) {
         return failure instanceof CriException cri
                 && UNAVAILABLE.matcher(cri.description()).find()
@@ -61,70 +82,98 @@ record PeerFallback(PeerImages peers, Timing timing) {
             Callable<?> probe,
             EventRecorder events)
             throws InterruptedException {
+        var query =
+                new ImageSources.Query(
+                        pod.getMetadata().getNamespace(), pod.getMetadata().getName(), image);
         try (var tasks = new Tasks()) {
             CompletableFuture<Cri.Image> pull = start(tasks, registry);
             for (Duration pause = timing.firstProbe(); ; pause = timing.probePeriod()) {
-                boolean silent = !await(pull, pause) && isSilent(probe, pull);
-                boolean ended = pull.isDone();
-                if ((silent || ended) && !isDecided(pull)) {
-                    Optional<PulledImage> fetched = fetch(pod, image, pull, tasks, events);
-                    if (fetched.isPresent()) {
-                        return fetched.get();
-                    }
+                boolean silent = !await(pull, pause) && isSilent(image, probe, pull);
+                boolean failed = pull.isDone();
+                if (isDecided(pull)) {
+                    return result(pull);
                 }
-                if (ended || isDecided(pull)) {
+                if (!silent && !failed) {
+                    continue;
+                }
+                if (failed && pull.exceptionNow() instanceof CriException e) {
+                    warnUnavailable(pod, image, e.description(), events);
+                }
+                CompletableFuture<PulledImage> transfer = start(tasks, () -> peers.fetch(query));
+                pull = awaitTransfer(transfer, pull, () -> start(tasks, registry));
+                if (isDecided(pull)) {
+                    return result(pull);
+                }
+                if (!transfer.isCompletedExceptionally()) {
+                    if (!failed) {
+                        warnUnavailable(pod, image, "it does not respond", events);
+                    }
+                    return transfer.resultNow();
+                }
+                Throwable cause = transfer.exceptionNow();
+                String message =
+                        "No node has sent image \"%s\": %s"
+                                .formatted(
+                                        image,
+                                        cause instanceof IOException ? cause.getMessage() : cause);
+                if (!failed) {
+                    // No Event: on a slow link, the probe of a working registry times out too.
+                    log.atInfo().addKeyValue("reason", message).log("waiting for a registry");
+                    continue;
+                }
+                events.warning(pod, "ImageTransferFailed", message);
+                if (pull.isDone()) {
                     return result(pull);
                 }
             }
         }
     }
 
-    private boolean isSilent(Callable<?> probe, CompletableFuture<?> pull)
-            throws InterruptedException {
-        try (var tasks = new Tasks()) {
-            CompletableFuture<?> response = start(tasks, probe);
-            // Any status is a response: a caching mirror may give 500 for the absent digest.
-            return !await(CompletableFuture.anyOf(response, pull), timing.probeTimeout())
-                    || (response.isCompletedExceptionally()
-                            && String.valueOf(response.exceptionNow().getMessage())
-                                    .contains(NO_RESPONSE));
-        }
-    }
-
-    /** Empty if the registry has decided meanwhile, or no node has sent the image. */
-    private Optional<PulledImage> fetch(
-            Pod pod, String image, CompletableFuture<?> pull, Tasks tasks, EventRecorder events)
-            throws InterruptedException {
-        String cause =
-                pull.isCompletedExceptionally() && pull.exceptionNow() instanceof CriException e
-                        ? e.description()
-                        : "it does not respond";
+    private static void warnUnavailable(Pod pod, String image, String cause, EventRecorder events) {
         events.warning(
                 pod,
                 "RegistryUnavailable",
                 "Asking other nodes for image \"%s\", because its registry is unavailable: %s"
                         .formatted(image, cause));
-        var query =
-                new ImageSources.Query(
-                        pod.getMetadata().getNamespace(), pod.getMetadata().getName(), image);
-        CompletableFuture<PulledImage> transfer = start(tasks, () -> peers.fetch(query));
-        awaitDone(CompletableFuture.anyOf(transfer, pull));
-        if (isDecided(pull)) {
-            return Optional.empty();
+    }
+
+    /**
+     * Waits until the transfer ends or the registry decides, and returns the latest pull. A failed
+     * pull is repeated, so a stalling sender holds up nothing once the registry is back.
+     */
+    private CompletableFuture<Cri.Image> awaitTransfer(
+            CompletableFuture<?> transfer,
+            CompletableFuture<Cri.Image> first,
+            Supplier<CompletableFuture<Cri.Image>> again)
+            throws InterruptedException {
+        for (var pull = first; ; pull = again.get()) {
+            awaitDone(CompletableFuture.anyOf(transfer, pull));
+            if (isDecided(pull) || await(transfer, timing.probePeriod())) {
+                return pull;
+            }
         }
-        awaitDone(transfer);
-        if (!transfer.isCompletedExceptionally()) {
-            return Optional.of(transfer.resultNow());
+    }
+
+    private boolean isSilent(String image, Callable<?> probe, CompletableFuture<?> pull)
+            throws InterruptedException {
+        probes.values().removeIf(CompletableFuture::isDone);
+        CompletableFuture<Boolean> silent =
+                probes.computeIfAbsent(
+                        ImageReference.parse(image).orElseThrow().registry(),
+                        _ -> start(probing, () -> getsNoResponse(probe)));
+        awaitDone(CompletableFuture.anyOf(silent, pull));
+        return silent.getNow(false);
+    }
+
+    private boolean getsNoResponse(Callable<?> probe) throws InterruptedException {
+        try (var tasks = new Tasks()) {
+            CompletableFuture<?> response = start(tasks, probe);
+            // Any status is a response: a caching mirror may give 500 for the absent digest.
+            return !await(response, timing.probeTimeout())
+                    || (response.isCompletedExceptionally()
+                            && String.valueOf(response.exceptionNow().getMessage())
+                                    .contains(NO_RESPONSE));
         }
-        Throwable failure = transfer.exceptionNow();
-        events.warning(
-                pod,
-                "ImageTransferFailed",
-                "No node has sent image \"%s\": %s"
-                        .formatted(
-                                image,
-                                failure instanceof IOException ? failure.getMessage() : failure));
-        return Optional.empty();
     }
 
     /** Whether the call has ended in a way that other nodes must not change. */

@@ -1,5 +1,6 @@
 package io.trireme.node.kubelet.image;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -9,16 +10,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.node.cri.CriException;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.reference.FakeNode;
+import io.trireme.node.task.Tasks;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 final class PeerFallbackTest {
     private static final Cri.Image IMAGE = Cri.Image.getDefaultInstance();
@@ -93,6 +98,81 @@ final class PeerFallbackTest {
 
         assertEquals(Optional.empty(), pulled.peer());
         assertEquals(List.of(), node.events);
+    }
+
+    @Test
+    void slowProbeOfAPullThatSucceedsLeavesNoEvent() throws InterruptedException {
+        var asked = new CountDownLatch(2);
+        Callable<Cri.Image> registry =
+                () -> {
+                    asked.await();
+                    return IMAGE;
+                };
+        PeerImages none =
+                _ -> {
+                    asked.countDown();
+                    throw new IOException("no sibling");
+                };
+
+        assertEquals(Optional.empty(), pull(registry, PeerFallbackTest::hang, SHORT, none).peer());
+        assertEquals(List.of(), node.events);
+    }
+
+    @Test
+    void stallingSenderIsNotWaitedForOnceTheRegistryIsBack() throws InterruptedException {
+        var attempts = new AtomicInteger();
+        Callable<Cri.Image> registry =
+                () -> {
+                    if (attempts.incrementAndGet() < 3) {
+                        throw refused;
+                    }
+                    return IMAGE;
+                };
+        PeerImages stalling = _ -> new PulledImage(hang(), Optional.of("n2"));
+
+        assertEquals(Optional.empty(), pull(registry, () -> IMAGE, LONG, stalling).peer());
+    }
+
+    @Test
+    void waitingPullsShareOneProbe() throws Exception {
+        var fallback = new PeerFallback(_ -> FROM_PEER, new PeerFallback.Timing(SHORT, LONG, LONG));
+        var probes = new AtomicInteger();
+        var waiting = new ArrayList<Thread>();
+        Callable<Cri.Image> probe =
+                () -> {
+                    probes.incrementAndGet();
+                    return hang();
+                };
+        try (var tasks = new Tasks()) {
+            for (int i = 0; i < 20; i++) {
+                String image = "r.example/app:" + i;
+                var pod = FakeNode.pod("u", "");
+                waiting.add(
+                        tasks.start(
+                                "pull",
+                                () -> {
+                                    var _ =
+                                            fallback.pull(
+                                                    pod,
+                                                    image,
+                                                    PeerFallbackTest::hang,
+                                                    probe,
+                                                    node.context.events());
+                                }));
+            }
+            await().until(
+                            () ->
+                                    probes.get() > 0
+                                            && waiting.stream()
+                                                    .allMatch(PeerFallbackTest::awaitsProbe));
+        }
+
+        assertEquals(1, probes.get());
+    }
+
+    private static boolean awaitsProbe(Thread thread) {
+        return Stream.of(thread.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("awaitDone"));
     }
 
     @Test
