@@ -133,8 +133,7 @@ final class ImageSourcesPlan {
                                 pod.at("/metadata/generation").asLong(0) == 1
                                         || names(status.path("image"), image)
                                         || names(status.path("imageID"), image))
-                .flatMap(status -> findDigest(status.path("imageID")).stream())
-                .map(reported -> image.findDigest().orElse(reported))
+                .flatMap(status -> findDigest(status.path("imageID"), image).stream())
                 .toList();
     }
 
@@ -161,7 +160,7 @@ final class ImageSourcesPlan {
                 .map(entry -> entry.path("names"))
                 .filter(names -> names.valueStream().anyMatch(name -> text(name).equals(tag)))
                 .flatMap(JsonNode::valueStream)
-                .flatMap(name -> findDigest(name).stream())
+                .flatMap(name -> findDigest(name, image).stream())
                 .toList();
     }
 
@@ -171,8 +170,19 @@ final class ImageSourcesPlan {
                 .isPresent();
     }
 
-    private static Optional<String> findDigest(JsonNode name) {
-        return DIGEST.matcher(text(name)).results().findFirst().map(found -> found.group(1));
+    /**
+     * The digest that a runtime's name for this image supports. Another repository's digest says
+     * nothing about a tag: anyone can publish an index with the same image for one platform, and
+     * other content for the rest.
+     */
+    private static Optional<String> findDigest(JsonNode name, ImageReference image) {
+        var found = DIGEST.matcher(text(name));
+        if (!found.find()) {
+            return Optional.empty();
+        }
+        String digest = found.group(1);
+        boolean related = text(name).equals(digest) || names(name, image.withDigest(digest));
+        return image.findDigest().or(() -> Optional.of(digest).filter(_ -> related));
     }
 
     static String text(JsonNode value) {

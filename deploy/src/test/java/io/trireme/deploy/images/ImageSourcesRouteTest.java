@@ -145,6 +145,25 @@ final class ImageSourcesRouteTest implements ObjectReader {
     }
 
     @Test
+    void digestOfAnotherRepositorySaysNothingAboutTheTag() {
+        String foreign = "example.com/other@" + EVIL;
+        pod("ns/a", "n1", EVIL);
+        objects.get("nodes//n2").withArray("/status/images/0/names").add(foreign);
+        assertDenied("n0", NO_AGREEMENT);
+
+        pod("ns/b", "n2", "").withObject("/status/containerStatuses/0").put("imageID", foreign);
+        assertDenied("n0", NO_AGREEMENT);
+    }
+
+    @Test
+    void imageFromDockerSaveIsKnownByItsConfiguration() {
+        pod("ns/a", "n1", "").withObject("/status/containerStatuses/0").put("imageID", GOOD);
+        pod("ns/b", "n2", "").withObject("/status/containerStatuses/0").put("imageID", GOOD);
+
+        assertAllowed("n1", "n2");
+    }
+
+    @Test
     void digestInTheNameNeedsNoAgreement() {
         image = "app@" + GOOD;
         pod("ns/new", "n0", "");

@@ -66,7 +66,7 @@ public record ImageReference(String registry, String repository, String version)
                 : name() + version;
     }
 
-    ImageReference withDigest(String digest) {
+    public ImageReference withDigest(String digest) {
         return new ImageReference(registry, repository, "@" + digest);
     }
 
