@@ -42,6 +42,11 @@ public record SealedSecrets(
      * @throws ConfigException if the server has no recovery key, or the file exists
      */
     public static Path write(ServerConfig config, Path backup) throws IOException {
+        return writeTo(config, beside(backup));
+    }
+
+    /** As {@link #write}, to a file of any name. */
+    public static Path writeTo(ServerConfig config, Path target) throws IOException {
         Path keyFile = RecoveryKey.file(config.pkiDir());
         if (Files.notExists(keyFile)) {
             throw new ConfigException(
@@ -55,12 +60,16 @@ public record SealedSecrets(
                         config.clusterId(),
                         SharedSecrets.readPresent(config.pkiDir()).files(),
                         config.backups().clusterSettings());
-        return secrets.write(backup, key);
+        return secrets.writeTo(target, key);
     }
 
     /** Seals these secrets beside a backup, and reads them back. */
     public Path write(Path backup, RecoveryKey key) throws IOException {
-        try (var file = NewFile.begin(beside(backup))) {
+        return writeTo(beside(backup), key);
+    }
+
+    private Path writeTo(Path target, RecoveryKey key) throws IOException {
+        try (var file = NewFile.begin(target)) {
             file.write(
                     out -> {
                         out.write(HEADER);
