@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Quantity;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -22,6 +23,13 @@ public final class SharedParts {
     private static final int SLOT_BITS_MAX = 14;
     private static final int GROWTH_BITS = 2;
     private static final String MODELS = "io.fabric8.kubernetes.api.model.";
+
+    /**
+     * The table holds a larger part weakly, so that it does not outlive the objects that have it.
+     */
+    private static final int STRONG_SIZE_MAX = 16 << 10;
+
+    private static final int PART_SIZE = 16;
 
     /** Golden ratio: spreads hashes that differ in few bits. */
     private static final int SPREAD = 0x9E3779B9;
@@ -49,6 +57,9 @@ public final class SharedParts {
      */
     private int hash;
 
+    /** The characters of all strings so far, plus {@link #PART_SIZE} for each part. */
+    private long size;
+
     /** Replaces parts of an object with equal parts of earlier objects. */
     public void shareIn(HasMetadata object) {
         shareFields(object);
@@ -72,21 +83,26 @@ public final class SharedParts {
     }
 
     private Object shared(Object part) {
-        if (part instanceof String) {
+        long start = size;
+        size += PART_SIZE;
+        if (part instanceof String text) {
+            size += text.length();
             hash = part.hashCode();
-            return known(part);
+            return known(part, start);
         }
         if (part instanceof ArrayList<?> list) {
             list.trimToSize();
-            return list.isEmpty() ? none(Collections.emptyList()) : sharedList(list);
+            return list.isEmpty()
+                    ? none(Collections.emptyList())
+                    : known(shareElements(list), start);
         }
         // As the codec makes them; others may be immutable.
         if (part instanceof HashMap<?, ?> map) {
-            return map.isEmpty() ? none(Collections.emptyMap()) : sharedMap(map);
+            return map.isEmpty() ? none(Collections.emptyMap()) : known(shareValues(map), start);
         }
         if (part.getClass().getName().startsWith(MODELS)) {
             shareFields(part);
-            return isOnesOwn(part) ? part : known(part);
+            return isOnesOwn(part) ? part : known(part, start);
         }
         hash = part.hashCode();
         return part;
@@ -98,7 +114,7 @@ public final class SharedParts {
     }
 
     @SuppressWarnings("unchecked") // An equal element is of the same class.
-    private Object sharedList(List<?> list) {
+    private Object shareElements(List<?> list) {
         int all = 1;
         var elements = (List<Object>) list;
         for (int i = 0; i < elements.size(); i++) {
@@ -106,11 +122,11 @@ public final class SharedParts {
             all = 31 * all + hash;
         }
         hash = all;
-        return known(list);
+        return list;
     }
 
     @SuppressWarnings("unchecked") // As above.
-    private Object sharedMap(Map<?, ?> map) {
+    private Object shareValues(Map<?, ?> map) {
         int all = 0;
         for (var entry : ((Map<Object, Object>) map).entrySet()) {
             entry.setValue(sharedOrNull(entry.getValue()));
@@ -118,7 +134,7 @@ public final class SharedParts {
             all += (entry.getKey().hashCode() * SPREAD) ^ hash;
         }
         hash = all;
-        return known(map);
+        return map;
     }
 
     private Object sharedOrNull(Object element) {
@@ -131,11 +147,14 @@ public final class SharedParts {
         return model instanceof ObjectMeta || model.getClass().getSimpleName().endsWith("Status");
     }
 
-    private Object known(Object part) {
+    /**
+     * @param start the value of {@link #size} before the part was visited
+     */
+    private Object known(Object part, long start) {
         int slot = slotOf(hash);
         // The hash is of the text too: to their model 1Gi and 1024Mi are equal, to people not.
         if (hashes[slot] == hash) {
-            Object known = slots[slot];
+            Object known = slots[slot] instanceof WeakReference<?> weak ? weak.get() : slots[slot];
             // Parts of both are the same objects by now, so this does not go deep.
             if (known != null && known.getClass().equals(part.getClass()) && same(known, part)) {
                 metAgain[slot] = true;
@@ -145,7 +164,7 @@ public final class SharedParts {
         if (metAgain[slot]) {
             metAgain[slot] = false;
         } else {
-            slots[slot] = part;
+            slots[slot] = size - start > STRONG_SIZE_MAX ? new WeakReference<>(part) : part;
             hashes[slot] = hash;
         }
         wanted++;

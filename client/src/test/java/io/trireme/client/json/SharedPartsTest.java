@@ -1,5 +1,6 @@
 package io.trireme.client.json;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -12,6 +13,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 
 import org.junit.jupiter.api.Test;
 
+import java.lang.ref.WeakReference;
 import java.util.Map;
 
 class SharedPartsTest {
@@ -138,5 +140,25 @@ class SharedPartsTest {
 
         assertEquals(2, changed.getMetadata().getLabels().size());
         assertEquals(1, a.getMetadata().getLabels().size());
+    }
+
+    @Test
+    void largePartIsSharedButDoesNotOutliveItsObjects() {
+        WeakReference<String> image = shareTwoLargePods();
+
+        await().until(
+                        () -> {
+                            System.gc();
+                            return image.refersTo(null);
+                        });
+    }
+
+    private WeakReference<String> shareTwoLargePods() {
+        var a = pod("a", "i".repeat(100_000));
+        var b = pod("b", "i".repeat(100_000));
+        parts.shareIn(a);
+        parts.shareIn(b);
+        assertSame(a.getSpec(), b.getSpec());
+        return new WeakReference<>(a.getSpec().getContainers().getFirst().getImage());
     }
 }
