@@ -48,6 +48,7 @@ final class DnsMetrics {
     private final Counter denialHits;
     private final Counter misses;
     private final Counter entries;
+    private final Counter rateLimited;
 
     DnsMetrics(MetricRegistry registry) {
         this.registry = registry;
@@ -63,6 +64,7 @@ final class DnsMetrics {
         denialHits = counter("coredns_cache_hits_total", "server", SERVER, "type", "denial");
         misses = counter("coredns_cache_misses_total", "server", SERVER);
         entries = counter("coredns_cache_entries", "server", SERVER);
+        rateLimited = counter("trireme_dns_rate_limited_total");
     }
 
     void requested(Message query, InetAddress client, boolean tcp) {
@@ -123,6 +125,10 @@ final class DnsMetrics {
 
     void forwardAnswered(InetSocketAddress server, Answer answer) {
         counter("coredns_forward_responses_total", "rcode", code(answer), "to", text(server)).inc();
+    }
+
+    void rateLimited() {
+        rateLimited.inc();
     }
 
     void forwardRejected() {

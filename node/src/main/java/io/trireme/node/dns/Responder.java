@@ -16,21 +16,27 @@ final class Responder {
 
     private final Resolver resolver;
     private final DnsMetrics metrics;
+    private final QueryRates rates;
 
-    Responder(Resolver resolver, DnsMetrics metrics) {
+    Responder(Resolver resolver, DnsMetrics metrics, QueryRates rates) {
+        this.rates = rates;
         this.resolver = resolver;
         this.metrics = metrics;
     }
 
     /**
      * Drops what is too short for a header, and responses: to answer those could start an endless
-     * exchange with another server.
+     * exchange with another server. Also drops the queries above a client's rate.
      *
      * @param send gets the response, now or later, and has to release it
      */
     void respond(ByteBuf bytes, InetAddress client, boolean tcp, Consumer<ByteBuf> send) {
         ByteBuf in = bytes.slice();
         if (in.readableBytes() < Message.HEADER_BYTES || (in.getShort(2) & Message.RESPONSE) != 0) {
+            return;
+        }
+        if (!rates.tryAccept(client)) {
+            metrics.rateLimited();
             return;
         }
         long started = System.nanoTime();

@@ -293,20 +293,33 @@ final class ClusterZoneIT {
     }
 
     @Test
-    void oneClientCannotTakeAllConnections() throws IOException {
+    void oneClientCannotTakeAllConnections() throws Exception {
         var sockets = new ArrayList<Socket>();
         try (var own = new LoopbackDns("cluster.local", Duration.ofSeconds(20))) {
-            for (int i = 0; i <= DnsListener.CONNECTIONS_PER_CLIENT_MAX; i++) {
+            for (int i = 0; i < 10 * DnsListener.CONNECTIONS_PER_CLIENT_MAX; i++) {
                 sockets.add(new Socket(own.address.getAddress(), own.address.getPort()));
             }
 
             // Shorter than the idle timeout, which would close it too.
             sockets.getLast().setSoTimeout(9_000);
             assertEquals(-1, sockets.getLast().getInputStream().read());
+            assertEquals(
+                    "NOERROR; TXT \"1.1.0\"",
+                    own.summary("+tcp -b 127.0.0.2 dns-version.cluster.local TXT"));
         } finally {
             for (Socket socket : sockets) {
                 socket.close();
             }
+        }
+    }
+
+    @Test
+    void queriesAboveAClientsRateAreDroppedAndCounted() throws Exception {
+        int rate = QueryRates.PER_SECOND_MAX;
+        try (var own = new LoopbackDns("cluster.local", Duration.ofSeconds(20))) {
+            assertEquals(rate, own.countResponses("10.244.0.2", 10 * rate));
+            assertEquals(1, own.countResponses("10.244.0.3", 1));
+            assertEquals(9L * rate, own.count("trireme_dns_rate_limited_total"));
         }
     }
 }

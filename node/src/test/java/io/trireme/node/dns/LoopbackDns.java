@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,6 +45,7 @@ final class LoopbackDns implements AutoCloseable {
 
     private final EventLoopGroup loops =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final Responder responder;
     private DnsListener listener;
 
     LoopbackDns(String domain, Duration upstreamTimeout) throws IOException {
@@ -53,12 +55,13 @@ final class LoopbackDns implements AutoCloseable {
         var metrics = new DnsMetrics(node.context.metrics());
         forwarder = new Forwarder(new DnsClient(loop, upstreamTimeout), metrics);
         var zone = new ZoneCache(config, directory, new Random(1));
-        address = listen(loop, new Responder(new Resolver(zone, forwarder), metrics), 20);
+        // The clock stands still, so a client's rate is a number of queries.
+        responder = new Responder(new Resolver(zone, forwarder), metrics, new QueryRates(() -> 0));
+        address = listen(loop, 20);
     }
 
     /** A port that is free for TCP may be taken for UDP. */
-    private InetSocketAddress listen(EventLoop loop, Responder responder, int attempts)
-            throws IOException {
+    private InetSocketAddress listen(EventLoop loop, int attempts) throws IOException {
         InetSocketAddress free;
         try (var socket = new ServerSocket(0, 1, LOOPBACK)) {
             free = new InetSocketAddress(LOOPBACK, socket.getLocalPort());
@@ -70,7 +73,7 @@ final class LoopbackDns implements AutoCloseable {
             if (attempts == 0) {
                 throw e;
             }
-            return listen(loop, responder, attempts - 1);
+            return listen(loop, attempts - 1);
         }
     }
 
@@ -148,6 +151,28 @@ final class LoopbackDns implements AutoCloseable {
                     return answers.size();
                 };
         return loops.submit(forwardAll).get();
+    }
+
+    /** Asks for a cluster name on behalf of a client, and counts the responses. */
+    int countResponses(String client, int queries) throws Exception {
+        Callable<Integer> askAll =
+                () -> {
+                    var query =
+                            Unpooled.wrappedBuffer(bytes(query(1, "dns-version.cluster.local.")));
+                    var responses = new AtomicInteger();
+                    for (int i = 0; i < queries; i++) {
+                        responder.respond(
+                                query,
+                                InetAddress.ofLiteral(client),
+                                false,
+                                response -> {
+                                    response.release();
+                                    responses.incrementAndGet();
+                                });
+                    }
+                    return responses.get();
+                };
+        return loops.submit(askAll).get();
     }
 
     long count(String metricPrefix) {
