@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The kernel settings that the pod network and the service proxy need. All belong to the network
- * namespace. They are read and written by programs, so that they apply where all other commands do.
+ * The kernel settings that the pod network and the service proxy need. They are read and written by
+ * programs, so that they apply where all other commands do.
  */
 public final class Sysctls {
     private static final String NET = "/proc/sys/net/";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final long CONNTRACK_PER_CORE = 32_768;
+    private static final long CONNTRACK_MIN = 131_072;
 
     /** Both on every node: pods have link-local addresses, which policies must cover. */
     private static final List<String> BRIDGE_FILTERS =
@@ -58,6 +60,22 @@ public final class Sysctls {
     public void syncConntrackTimeouts() throws InterruptedException {
         replace("netfilter/nf_conntrack_tcp_timeout_close_wait", "60", "3600");
         replace("netfilter/nf_conntrack_tcp_timeout_established", "432000", "86400");
+    }
+
+    /**
+     * Raises the size of the conntrack table to kube-proxy's. It is the whole machine's, and can be
+     * written only in the first network namespace.
+     */
+    public void syncConntrackMax(int cores) throws InterruptedException {
+        String name = "netfilter/nf_conntrack_max";
+        long wanted = Math.max(CONNTRACK_MIN, CONNTRACK_PER_CORE * cores);
+        if (commands.execute(List.of("test", "-w", NET + name), "", TIMEOUT).exitCode() == 0) {
+            long size = Long.parseLong(read(name));
+            // 0 means no limit.
+            if (size != 0 && size < wanted) {
+                write(name, String.valueOf(wanted));
+            }
+        }
     }
 
     private void replace(String name, String expected, String value) throws InterruptedException {

@@ -85,7 +85,7 @@ public final class ServiceProxy implements AutoCloseable {
                         change ->
                                 log.atInfo()
                                         .addKeyValue("change", change)
-                                        .log("conntrack timeout set"));
+                                        .log("conntrack sysctl set"));
         this.node = new LocalNode(context.nodeName(), "", List.of());
         this.threads =
                 List.of(
@@ -203,7 +203,7 @@ public final class ServiceProxy implements AutoCloseable {
         written = true;
         metrics.synced(true, start);
         afterSync(batch, change, true);
-        syncConntrackTimeouts();
+        syncConntrackSysctls();
         log.atInfo()
                 .addKeyValue("services", batch.plans().size())
                 .addKeyValue("layout", layout)
@@ -289,12 +289,13 @@ public final class ServiceProxy implements AutoCloseable {
         }
     }
 
-    private void syncConntrackTimeouts() throws InterruptedException {
+    private void syncConntrackSysctls() throws InterruptedException {
         try {
             sysctls.syncConntrackTimeouts();
+            sysctls.syncConntrackMax(Runtime.getRuntime().availableProcessors());
         } catch (CommandException e) {
             // Services work without them, as in a container whose /proc/sys is read-only.
-            log.atWarn().addKeyValue("cause", e.getMessage()).log("cannot set conntrack timeouts");
+            log.atWarn().addKeyValue("cause", e.getMessage()).log("cannot set conntrack sysctls");
         }
     }
 
