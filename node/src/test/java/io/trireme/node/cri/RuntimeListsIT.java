@@ -142,17 +142,17 @@ final class RuntimeListsIT {
 
     @Test
     void newClientFindsAllSandboxesThroughTheirContainers() throws InterruptedException {
-        addPods(72, Cri.PodSandboxState.SANDBOX_NOTREADY, 240 << 10, 0);
+        addPods(720, Cri.PodSandboxState.SANDBOX_NOTREADY, 240 << 10, 0);
 
         List<Cri.PodSandbox> listed = runtime.sandboxes(Map.of());
 
-        assertEquals(72, listed.size());
+        assertEquals(720, listed.size());
         assertTrue(listed.stream().allMatch(one -> one.getSerializedSize() < 100));
     }
 
     @Test
     void oversizedListsHaveThePodsThatWorkersListedUntilTheyAreGone() throws InterruptedException {
-        addPods(72, Cri.PodSandboxState.SANDBOX_READY, 240 << 10, 240 << 10);
+        addPods(720, Cri.PodSandboxState.SANDBOX_READY, 240 << 10, 240 << 10);
         for (int pod = 0; pod < 3; pod++) {
             assertEquals(1, runtime.sandboxes(labelsOf(pod)).size());
             assertEquals(1, runtime.containers(labelsOf(pod)).size());

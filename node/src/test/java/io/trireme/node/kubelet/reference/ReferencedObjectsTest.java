@@ -159,24 +159,24 @@ final class ReferencedObjectsTest {
     @Test
     void objectsBeyondAPodsShareOfTheCacheAreReadAtEachUse() throws Exception {
         String value = "v".repeat(1_000_000);
-        for (int i = 0; i < 30; i++) {
+        for (int i = 0; i < 170; i++) {
             node.put(ConfigMap.class, "c" + i, "`data`:{`k`:`" + value + "`}");
         }
         node.put(ConfigMap.class, "a", "`data`:{`k`:`" + value + "`}");
 
-        node.objects.track(podNaming("large", 30));
-        awaitWatches(30);
+        node.objects.track(podNaming("large", 170));
+        awaitWatches(170);
         node.objects.track(FakeNode.pod("neighbour", NAMES_A));
-        awaitWatches(31);
+        awaitWatches(171);
 
         int readsBefore = requests("configmaps/").size();
-        for (int i = 0; i < 30; i++) {
+        for (int i = 0; i < 170; i++) {
             assertEquals(
                     value,
                     node.objects.findConfigMap("ns", "c" + i).orElseThrow().getData().get("k"));
         }
         assertEquals(Optional.of(value), valueOfA());
-        assertEquals(30 - 16, requests("configmaps/").size() - readsBefore);
+        assertEquals(170 - 16, requests("configmaps/").size() - readsBefore);
     }
 
     @Test

@@ -357,7 +357,7 @@ final class KubeletServerIT {
         var clients = new ArrayList<HttpClient>();
         var responses = new ArrayList<CompletableFuture<HttpResponse<String>>>();
         try {
-            for (int i = 0; i < 2; i++) {
+            while (responses.size() < 10 * PodStreams.POD_STREAMS_MAX) {
                 var http = HttpClient.newBuilder().sslContext(pki.clientTls(reader)).build();
                 clients.add(http);
                 // Connect first, so that the requests share one HTTP/2 connection.
