@@ -2,6 +2,7 @@ package io.trireme.node.agent;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -19,6 +20,7 @@ import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.kubelet.image.ImageFetcher;
 import io.trireme.node.kubelet.logs.LogRotator;
+import io.trireme.node.kubelet.pod.PodFootprint;
 import io.trireme.node.kubelet.server.KubeletReports;
 import io.trireme.node.kubelet.server.KubeletServer;
 import io.trireme.node.kubelet.server.KubeletServerConfig;
@@ -27,6 +29,7 @@ import io.trireme.node.kubelet.status.NetworkHealth;
 import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
 import io.trireme.node.kubelet.wiring.Kubelet;
 import io.trireme.node.linux.KernelMonitor;
+import io.trireme.node.linux.Overcommit;
 import io.trireme.node.linux.SocketNamespace;
 import io.trireme.node.liveness.PeerLiveness;
 import io.trireme.node.loadbalancer.ServiceAnnouncer;
@@ -126,6 +129,7 @@ public final class Agent implements AutoCloseable {
         var events =
                 add(ApiEventRecorder.open(client, "kubelet", config.nodeName(), clock, metrics));
         var informers = add(new SharedInformers(client, random, metrics));
+        informers.drop(Pod.class, PodFootprint::trim);
         informers.start();
         cluster.servers().follow(informers);
         node =
@@ -240,6 +244,7 @@ public final class Agent implements AutoCloseable {
         if (kernelProblem.isPresent()) {
             throw new AgentConfigException(kernelProblem.get());
         }
+        Overcommit.allow(Overcommit.SYSCTL);
         var network =
                 new NetworkHealth(
                         networkParts,

@@ -11,6 +11,8 @@ import java.util.List;
 
 /** The mounted cgroup hierarchies, of version 1 or 2. Paths are relative to a hierarchy's root. */
 final class CgroupFileSystem {
+    private static final String OOM_KILL = "oom_kill ";
+
     private final Path mount;
     private final boolean unified;
 
@@ -59,6 +61,18 @@ final class CgroupFileSystem {
             Path directory = Files.createDirectories(mount.resolve("memory").resolve(cgroup));
             write(directory, "memory.limit_in_bytes", memory == 0 ? -1 : memory);
         }
+    }
+
+    /** The processes that the OOM killer has ended in a cgroup's subtree. Always 0 on v1. */
+    long oomKills(Path cgroup) throws IOException {
+        Path events = mount.resolve(cgroup).resolve("memory.events");
+        if (!Files.exists(events)) {
+            return 0;
+        }
+        return Files.readAllLines(events).stream()
+                .filter(line -> line.startsWith(OOM_KILL))
+                .mapToLong(line -> Long.parseLong(line.substring(OOM_KILL.length())))
+                .sum();
     }
 
     /** Returns false if the {@code hugetlb} controller is not available. */

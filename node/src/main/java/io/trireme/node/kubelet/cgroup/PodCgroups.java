@@ -16,11 +16,16 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /** The cgroups of all pods and of their QoS classes. Only a pod's worker changes its cgroup. */
 public final class PodCgroups {
     public static final Path MOUNT = Path.of("/sys/fs/cgroup");
+
+    private static final List<CgroupName> CLASSES =
+            List.of(CgroupName.KUBEPODS, CgroupName.BURSTABLE, CgroupName.BEST_EFFORT);
+
+    /** Takes the place of a pod's uid. */
+    private static final String PROBE = "probe";
 
     private final CgroupFileSystem files;
     private final SystemdSlices slices;
@@ -111,6 +116,27 @@ public final class PodCgroups {
         apply(qosClass.pod(uid), limits);
     }
 
+    /** Creates and removes a cgroup like a pod's, to show that this node can. */
+    public void probe() throws IOException, InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            applyClasses();
+        } finally {
+            lock.unlock();
+        }
+        for (CgroupName qosClass : CLASSES) {
+            CgroupName name = qosClass.pod(PROBE);
+            applied.remove(path(name));
+            apply(name, ResourceLimits.of(0, 0, 0));
+        }
+        remove(PROBE);
+    }
+
+    /** The number of the pod's processes that the OOM killer has ended, if the kernel counts it. */
+    public long oomKills(Pod pod) throws IOException {
+        return files.oomKills(path(CgroupName.ofClass(pod).pod(pod.getMetadata().getUid())));
+    }
+
     /** Call it only while nothing of the pod runs. Returns whether the limits are enforced. */
     public boolean limitHugePages(Pod pod, List<Cri.HugepageLimit> limits) throws IOException {
         return limits.isEmpty()
@@ -119,10 +145,7 @@ public final class PodCgroups {
     }
 
     public void remove(String podUid) throws IOException, InterruptedException {
-        var cgroups =
-                Stream.of(CgroupName.KUBEPODS, CgroupName.BURSTABLE, CgroupName.BEST_EFFORT)
-                        .map(qosClass -> path(qosClass.pod(podUid)))
-                        .toList();
+        var cgroups = CLASSES.stream().map(qosClass -> path(qosClass.pod(podUid))).toList();
         for (Path cgroup : cgroups) {
             applied.remove(cgroup);
             files.remove(cgroup);

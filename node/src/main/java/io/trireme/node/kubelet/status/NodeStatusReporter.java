@@ -63,6 +63,7 @@ public final class NodeStatusReporter implements AutoCloseable {
     private final NodeStatusPlan plan;
     private final NodeLease lease;
     private final SandboxProbe sandboxProbe;
+    private CgroupProbe cgroupProbe = () -> {};
     private final Tasks tasks = new Tasks();
     private final Wakeup statusWakeup = new Wakeup();
     private final Wakeup leaseWakeup = new Wakeup();
@@ -89,7 +90,7 @@ public final class NodeStatusReporter implements AutoCloseable {
         this.context = context;
         this.runtime = runtime;
         this.monitor = monitor;
-        this.sandboxProbe = new SandboxProbe(runtime);
+        this.sandboxProbe = new SandboxProbe(runtime, () -> cgroupProbe.run());
         this.informer = informer;
         this.nodes = context.client().resource(Node.class);
         this.plan =
@@ -105,6 +106,11 @@ public final class NodeStatusReporter implements AutoCloseable {
     /** Sets the source of the devices in each status. Call it before {@link #start}. */
     public void advertiseDevices(Consumer<NodeStatus> devices) {
         this.devices = devices;
+    }
+
+    /** Adds this test to the sandbox probe. Call it before {@link #start}. */
+    public void probeCgroups(CgroupProbe probe) {
+        this.cgroupProbe = probe;
     }
 
     /** Has the status report the failures of these parts. Call it before {@link #start}. */

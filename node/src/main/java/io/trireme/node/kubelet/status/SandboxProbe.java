@@ -11,6 +11,7 @@ import io.trireme.node.task.HealthTracker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,8 +21,8 @@ import java.util.function.Supplier;
 
 /**
  * The test of whether this node can start sandboxes. After a pod's sandbox has failed, it starts
- * and removes one that has none of a pod's settings. That tells a bad pod from a bad node, and
- * shows the recovery of a node that gets no pods. For one thread.
+ * and removes a cgroup and a sandbox that have none of a pod's settings. That tells a bad pod from
+ * a bad node, and shows the recovery of a node that gets no pods. For one thread.
  */
 final class SandboxProbe {
     private static final Logger log = LoggerFactory.getLogger(SandboxProbe.class);
@@ -39,6 +40,7 @@ final class SandboxProbe {
     private static final int LEFTOVERS_MAX = 3;
 
     private final ContainerRuntime runtime;
+    private final CgroupProbe cgroups;
     private final BuiltInImages images;
     private final HealthTracker health = new HealthTracker(FAILURE_TOLERANCE);
     private Deadline pause = Deadline.now();
@@ -47,7 +49,8 @@ final class SandboxProbe {
     /** At first, an agent that was killed may have left a sandbox. */
     private boolean mayHaveLeftovers = true;
 
-    SandboxProbe(ContainerRuntime runtime) {
+    SandboxProbe(ContainerRuntime runtime, CgroupProbe cgroups) {
+        this.cgroups = cgroups;
         this.runtime = runtime;
         this.images = new BuiltInImages(runtime);
     }
@@ -57,7 +60,7 @@ final class SandboxProbe {
     }
 
     /**
-     * @param podFailures how often the runtime has failed to start a pod's sandbox
+     * @param podFailures how often a pod's cgroup or sandbox has failed
      * @param reported whether the Node says that sandboxes fail
      */
     void sync(long podFailures, boolean reported, Supplier<Cri.PodSandboxConfig> config)
@@ -109,18 +112,25 @@ final class SandboxProbe {
             if (stuck.size() >= LEFTOVERS_MAX) {
                 throw stuck.getFirst();
             }
+            cgroups.run();
             images.runSandbox(config, "");
             health.succeeded();
             pause = Deadline.in(PAUSE_AFTER_SUCCESS);
         } catch (CriException e) {
-            if (!health.health().lastAttemptFailed()) {
-                log.atWarn().addKeyValue("cause", e.description()).log("sandbox probe failed");
-            }
             // With the sandbox's id, every probe would change the Node.
-            health.failed(
+            fail(
                     "cannot start a pod sandbox: "
                             + e.description().replaceAll(" ?\"?\\p{XDigit}{64}\"?", ""));
+        } catch (IOException e) {
+            fail("cannot create a pod's cgroup: " + e);
         }
+    }
+
+    private void fail(String cause) {
+        if (!health.health().lastAttemptFailed()) {
+            log.atWarn().addKeyValue("cause", cause).log("sandbox probe failed");
+        }
+        health.failed(cause);
     }
 
     /** Returns an error for each sandbox that is left. */

@@ -11,14 +11,15 @@ import io.trireme.client.informer.Informer;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.pod.AdmissionPlan;
 import io.trireme.node.kubelet.pod.PodControl;
+import io.trireme.node.kubelet.pod.PodFootprint;
 import io.trireme.node.kubelet.pod.Problem;
 import io.trireme.node.kubelet.pod.Termination;
 
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /** The admission of pods to the node, one at a time. Any worker may call it. */
@@ -31,8 +32,11 @@ final class PodAdmission {
     private final Supplier<List<Pod>> running;
     private final Supplier<PodControl> control;
 
-    /** The uids of admitted pods, whose status may not show it yet. Guarded by this. */
-    private final Set<String> admitted = new HashSet<>();
+    /**
+     * The {@link PodFootprint#sharedBytes} by uid of the admitted pods, whose status may not show
+     * the admission yet. Guarded by this.
+     */
+    private final Map<String, Long> admitted = new HashMap<>();
 
     /**
      * @param running the API's pods and the static ones, without mirror pods
@@ -92,7 +96,7 @@ final class PodAdmission {
     }
 
     private synchronized void reserve(Pod pod) {
-        admitted.add(pod.getMetadata().getUid());
+        admitted.put(pod.getMetadata().getUid(), PodFootprint.sharedBytes(pod));
     }
 
     private Optional<Problem> admitOrPreempt(Pod pod, Node current) throws InterruptedException {
@@ -118,7 +122,14 @@ final class PodAdmission {
     }
 
     private synchronized Optional<Problem> tryAdmit(Pod pod, Node current) {
-        Optional<Problem> rejection = plan(pod, current).findRejection(pod);
+        long takenBytes =
+                running.get().stream()
+                        .filter(other -> !PodStates.finished(other))
+                        .mapToLong(other -> admitted.getOrDefault(other.getMetadata().getUid(), 0L))
+                        .sum();
+        Optional<Problem> rejection =
+                PodFootprint.findRejection(pod, takenBytes)
+                        .or(() -> plan(pod, current).findRejection(pod));
         if (rejection.isEmpty()) {
             reserve(pod);
         }
@@ -137,7 +148,8 @@ final class PodAdmission {
                         .filter(
                                 other ->
                                         other.getStatus().getStartTime() != null
-                                                || admitted.contains(other.getMetadata().getUid()))
+                                                || admitted.containsKey(
+                                                        other.getMetadata().getUid()))
                         .map(other -> AdmissionPlan.asAllocated(other, other.getStatus()))
                         .toList();
         // The Node's status adds the extended resources that others advertise.

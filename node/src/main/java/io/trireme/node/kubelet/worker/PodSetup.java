@@ -107,6 +107,7 @@ final class PodSetup {
                             "FailedCreatePodSandBox",
                             "Failed to create pod sandbox: " + e.getMessage()));
         } catch (IOException e) {
+            parts.monitor().sandboxFailed();
             fail(pod, new Problem("FailedCreatePodSandBox", "Failed to create pod sandbox: " + e));
         }
     }

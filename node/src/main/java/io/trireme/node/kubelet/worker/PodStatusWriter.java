@@ -11,6 +11,7 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.queue.ReconcileLoop;
 import io.trireme.client.queue.WorkQueue;
 import io.trireme.node.NodeContext;
+import io.trireme.node.kubelet.pod.PodFootprint;
 import io.trireme.node.kubelet.pod.PodStatusPlan;
 
 import org.slf4j.Logger;
@@ -110,7 +111,7 @@ final class PodStatusWriter implements AutoCloseable {
             return Optional.empty();
         }
         try {
-            Optional<Duration> again = write(uid, updated);
+            Optional<Duration> again = write(uid, stored.get(), updated);
             failing.set(false);
             return again;
         } catch (ApiClientException | ApiUnreachableException e) {
@@ -124,9 +125,12 @@ final class PodStatusWriter implements AutoCloseable {
         }
     }
 
-    private Optional<Duration> write(String uid, Pod updated) throws InterruptedException {
+    private Optional<Duration> write(String uid, Pod stored, Pod updated)
+            throws InterruptedException {
         try {
-            ahead.put(uid, client.updateStatus(updated));
+            ahead.put(
+                    uid,
+                    client.updateStatus(PodFootprint.isTrimmed(stored) ? whole(updated) : updated));
             return Optional.empty();
         } catch (ApiClientException e) {
             if (e.isNotFound()) {
@@ -144,6 +148,14 @@ final class PodStatusWriter implements AutoCloseable {
                                 return Duration.ofMillis(5);
                             });
         }
+    }
+
+    /** A status update also replaces the annotations, which the cache lacks for a finished pod. */
+    private Pod whole(Pod trimmed) throws InterruptedException {
+        Pod pod = client.require(ObjectKey.of(trimmed));
+        pod.getMetadata().setResourceVersion(trimmed.getMetadata().getResourceVersion());
+        pod.setStatus(trimmed.getStatus());
+        return pod;
     }
 
     private Optional<Pod> findStored(String uid) {

@@ -58,6 +58,7 @@ final class PodWorker {
     private final PodActions actions;
     private final PodCleanup cleanup;
     private final StaleSandboxes stale;
+    private final OomKills oomKills;
     private final AtomicBoolean inputChanged = new AtomicBoolean();
 
     private volatile Pod desired;
@@ -89,6 +90,7 @@ final class PodWorker {
         this.actions = new PodActions(parts, observer, tasks, wakeup);
         this.cleanup = new PodCleanup(parts);
         this.stale = new StaleSandboxes(parts, wakeup, this::terminate);
+        this.oomKills = new OomKills(() -> parts.cgroups().oomKills(desired));
     }
 
     void update(Pod pod) {
@@ -207,7 +209,8 @@ final class PodWorker {
             wakeup.signalAfter(Duration.ofMillis(250));
             return false;
         }
-        RuntimePod runtime = stale.mark(pod, observer.observe()).withLostContainers(status);
+        RuntimePod runtime =
+                stale.mark(pod, oomKills.mark(observer.observe())).withLostContainers(status);
         acceptTermination(pod);
         Optional<Problem> resizePending = Optional.empty();
         if (PodStates.active(pod) && failure.isEmpty()) {

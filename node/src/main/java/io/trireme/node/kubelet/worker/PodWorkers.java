@@ -123,6 +123,7 @@ public final class PodWorkers implements AutoCloseable {
         parts.devices().start(plugins, parts.volumes().podsOnDisk(), this::findListedPods);
         parts.users().restore(parts.volumes().podsOnDisk());
         reporter.advertiseDevices(parts.devices()::advertise);
+        reporter.probeCgroups(parts.cgroups()::probe);
         plugins.start();
         pods.addHandler(new PodHandler());
         sweeper.start();

@@ -121,4 +121,18 @@ class PodCgroupsTest {
         Files.writeString(controllers, "cpu memory\n");
         assertTrue(PodCgroups.findKernelProblem(mount).isEmpty());
     }
+
+    @Test
+    void oomKillsAreReadFromThePodsCgroup() throws Exception {
+        Files.writeString(mount.resolve("cgroup.controllers"), "cpu memory");
+        var cgroups = new PodCgroups(mount, ResourceLimits.of(4000, 0, 0), () -> false);
+        assertEquals(0, cgroups.oomKills(pod));
+
+        cgroups.apply(pod, ResourceLimits.ofPod(pod));
+        Files.writeString(
+                mount.resolve("kubepods/burstable/podu1/memory.events"),
+                "max 40\noom 2\noom_kill 3\noom_group_kill 1\n");
+
+        assertEquals(3, cgroups.oomKills(pod));
+    }
 }

@@ -13,6 +13,7 @@ import io.trireme.node.task.HealthTracker.State;
 
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +31,13 @@ final class SandboxProbeTest {
                                     getClass().getClassLoader(),
                                     new Class<?>[] {ContainerRuntime.class},
                                     (_, method, arguments) ->
-                                            respond(method.getName(), arguments[0].toString())));
+                                            respond(method.getName(), arguments[0].toString())),
+                    () -> {
+                        if (this.cgroupsFail) {
+                            throw new IOException("no bus");
+                        }
+                    });
+    private boolean cgroupsFail;
     private boolean pluginMissing;
     private boolean pauseMissing;
     private Map<String, String> labels = Map.of();
@@ -111,6 +118,17 @@ final class SandboxProbeTest {
         pluginMissing = false;
         assertEquals(State.HEALTHY, sync(1, false).state());
         assertEquals(List.of(), sandboxes);
+    }
+
+    @Test
+    void nodeThatCannotCreateCgroupsFailsUntilItCan() throws Exception {
+        cgroupsFail = true;
+        assertEquals(
+                "cannot create a pod's cgroup: java.io.IOException: no bus",
+                sync(1, false).cause());
+
+        cgroupsFail = false;
+        assertEquals(State.HEALTHY, sync(1, false).state());
     }
 
     @Test

@@ -57,6 +57,16 @@ final class InMemoryRuntime {
         return containers.size();
     }
 
+    /** Ends every container as SIGKILL does, without a word about memory. */
+    synchronized void killContainers() {
+        for (var container : containers.values()) {
+            container
+                    .setState(Cri.ContainerState.CONTAINER_EXITED)
+                    .setExitCode(137)
+                    .setReason("Error");
+        }
+    }
+
     /**
      * Turns every container into a canceled start whose task containerd has leaked. The task keeps
      * the cgroup busy until the container is removed.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -13,8 +14,10 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.trireme.api.pod.Amounts;
 import io.trireme.api.pod.PodOrigin;
 import io.trireme.api.pod.PodStates;
+import io.trireme.client.ApiCall;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
+import io.trireme.client.json.ObjectCodec;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.CloudConfig;
 import io.trireme.node.kubelet.KubeletConfig;
@@ -24,6 +27,7 @@ import io.trireme.node.kubelet.device.TestDraDriver;
 import io.trireme.node.kubelet.eviction.EvictionConfig;
 import io.trireme.node.kubelet.image.ImageGcConfig;
 import io.trireme.node.kubelet.pod.NodeState;
+import io.trireme.node.kubelet.pod.PodFootprint;
 import io.trireme.node.kubelet.pod.Sysctls;
 import io.trireme.node.kubelet.pod.Termination;
 import io.trireme.node.kubelet.reference.FakeNode;
@@ -61,6 +65,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The workers and the node's status, between a fake API server and a runtime in memory. */
 @Tag("linux")
@@ -80,6 +86,7 @@ final class PodWorkersTest {
                             "pods",
                             new Quantity("10")));
     private CloudConfig cloud = CloudConfig.NONE;
+    private RuntimeMonitor monitor;
     private PodWorkers workers;
     private NodeStatusReporter reporter;
 
@@ -139,7 +146,8 @@ final class PodWorkersTest {
         var capacity = Amounts.of(machine.capacity());
         var allocatable = machine.capacityLess(policy.unallocatable(capacity));
         var informer = node.context.informers().informer(Node.class);
-        var monitor = new RuntimeMonitor(runtime.client(), node.context.metrics());
+        node.context.informers().drop(Pod.class, PodFootprint::trim);
+        monitor = new RuntimeMonitor(runtime.client(), node.context.metrics());
         reporter =
                 new NodeStatusReporter(
                         config,
@@ -681,5 +689,86 @@ final class PodWorkersTest {
                                                 "annotations",
                                                 Map.of("trireme.io/lease-duration-seconds", "8"))));
         await().until(durations, List.of(8)::equals);
+    }
+
+    @Test
+    void nodeThatCannotCreateCgroupsNamesTheCause() throws Exception {
+        Files.createFile(root.resolve("cgroup/cpu"));
+        start();
+        create("web", "Burstable");
+        await().until(() -> monitor.sandboxFailures() > 0);
+
+        // A new failure is tolerated for 30 s, but not on a node that has the condition.
+        stopKubelet();
+        node.context.metrics().removeMatching((_, _) -> true);
+        Node stored = node.server.stored(Node.class).getFirst();
+        stored.getStatus()
+                .getConditions()
+                .add(
+                        new NodeCondition(
+                                null,
+                                null,
+                                "",
+                                "KubeletSandboxUnavailable",
+                                "True",
+                                "SandboxUnavailable"));
+        var _ = node.client.resource(Node.class).updateStatus(stored);
+        start();
+
+        await().until(
+                        () ->
+                                awaitCondition("SandboxUnavailable", "True")
+                                        .toString()
+                                        .contains("cannot create a pod's cgroup"));
+    }
+
+    @Test
+    void oomKillThatOnlyTheKernelCountedIsReported() throws IOException {
+        start();
+        create("web", "Burstable");
+        String uid = awaitPod("web", PodStates::ready).getMetadata().getUid();
+
+        Path cgroup = Files.createDirectories(root.resolve("cgroup/kubepods/burstable/pod" + uid));
+        Files.writeString(cgroup.resolve("memory.events"), "oom_kill 1\n");
+        runtime.killContainers();
+
+        awaitPod("web", pod -> pod.getStatus().toString().contains("reason=OOMKilled"));
+    }
+
+    @Test
+    void rejectedPodIsCachedWithoutItsAnnotationsAndKeepsThemInTheApi() throws Exception {
+        start();
+        awaitCondition("Ready", "True");
+        node.server.add(
+                FakeNode.parse(
+                        Pod.class,
+                        """
+                        {`metadata`:{`namespace`:`ns`,`name`:`wide`,`annotations`:{`a`:`b`}},`status`:{`phase`:`Pending`},
+                         `spec`:{`nodeName`:`n1`,`containers`:[%s]}}"""
+                                .formatted(
+                                        IntStream.range(0, 257)
+                                                .mapToObj(
+                                                        i ->
+                                                                "{`name`:`c"
+                                                                        + i
+                                                                        + "`,`image`:`app:1`}")
+                                                .collect(Collectors.joining(",")))));
+        Pod rejected = awaitPod("wide", PodStates::finished);
+        assertEquals("PodTooLarge", rejected.getStatus().getReason());
+        await().until(() -> workers.pods().getFirst().getMetadata().getAnnotations().isEmpty());
+
+        rejected.getStatus().setReason("Changed");
+        var _ = node.client.resource(Pod.class).updateStatus(rejected);
+
+        awaitPod("wide", pod -> "PodTooLarge".equals(pod.getStatus().getReason()));
+        ApiCall lastWrite =
+                node.server.calls().stream()
+                        .filter(call -> call.pathAndQuery().contains("/pods/wide/status"))
+                        .toList()
+                        .getLast();
+        assertEquals(
+                Map.of("a", "b"),
+                ObjectCodec.read(lastWrite.body(), Pod.class).getMetadata().getAnnotations());
+        assertEquals(List.of(), runtime.calls);
     }
 }
