@@ -40,10 +40,14 @@ final class RealNodes implements AutoCloseable {
     /** Starts a cluster that no other test shares, with more options of {@code trireme up}. */
     static RealNodes up(int servers, int nodes, String... options)
             throws IOException, InterruptedException {
+        return up(TriremeScript.require(), servers, nodes, options);
+    }
+
+    /** Starts a cluster of the given build. */
+    static RealNodes up(TriremeScript build, int servers, int nodes, String... options)
+            throws IOException, InterruptedException {
         Path root = Files.createTempDirectory("trireme-nodes-");
-        return new RealNodes(
-                RunningCluster.up(
-                        TriremeScript.require(), root, servers, nodes, "containerd", options));
+        return new RealNodes(RunningCluster.up(build, root, servers, nodes, "containerd", options));
     }
 
     /**

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The builds of earlier releases. */
-enum Release {
+public enum Release {
     FIRST("fef58ccf", ""),
     SECOND("9a562a6d", "2");
 
@@ -37,7 +37,7 @@ enum Release {
      * one that is built from git history and kept in {@code target/}. For the second release, both
      * names end with 2.
      */
-    TriremeScript require() throws IOException, InterruptedException {
+    public TriremeScript require() throws IOException, InterruptedException {
         Optional<String> named =
                 Optional.ofNullable(System.getProperty("trireme.release" + suffix))
                         .or(() -> Optional.ofNullable(System.getenv("TRIREME_RELEASE" + suffix)));
