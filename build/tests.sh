@@ -95,6 +95,7 @@ run_tests() {
     need_build_programs
     need_test_programs
     [[ $groups != *add-ons* ]] || need_add_on_programs
+    [[ $groups != *systemd* ]] || [ "$(id -u)" != 0 ] || need mmdebstrap "it builds Debian machines" mmdebstrap
     lint
     [ "$(id -u)" = 0 ] || groups="${groups:+$groups&}!root"
   fi

@@ -12,7 +12,7 @@
   <description>Faults against real processes, histories checked</description>
   <properties>
     <!-- Scenarios that verify leaves out; the profile chaos runs them too. -->
-    <faults.groups.excluded>add-ons,chaos,overload,upgrade</faults.groups.excluded>
+    <faults.groups.excluded>add-ons,chaos,overload,systemd,upgrade</faults.groups.excluded>
   </properties>
   <dependencies>
     <!-- What `./trireme` runs must be packaged before the tests start it. The install test boots its machines with it. -->

@@ -61,6 +61,7 @@ final class NightlyScriptTest {
                         "overload FAILED",
                         "restarts passed",
                         "package passed",
+                        "systemd passed",
                         "upgrade passed",
                         "power-cuts passed",
                         "random-faults passed"),

@@ -29,7 +29,7 @@ final class InstallIT {
     private static final String THIRD = "node-3";
 
     /** Prints whatever Trireme may have left on a machine. */
-    private static final String LEFTOVERS =
+    static final String LEFTOVERS =
             """
             find /etc/trireme /var/lib/trireme* /var/log/trireme /run/trireme-*.pid /etc/cni/net.d/* -maxdepth 0 2>/dev/null
             cat /proc/[0-9]*/comm 2>/dev/null | grep -E 'java|httpd'
@@ -41,7 +41,7 @@ final class InstallIT {
             """;
 
     /** The machines share a disk that may be nearly full, and cannot pull their images again. */
-    private static final String NO_EVICTION =
+    static final String NO_EVICTION =
             " --agent-arg=--eviction-hard= --agent-arg=--image-gc-high-threshold=100";
 
     private static EmptyMachines machines;

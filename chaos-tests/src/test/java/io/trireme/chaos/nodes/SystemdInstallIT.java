@@ -1,0 +1,247 @@
+package io.trireme.chaos.nodes;
+
+import static io.trireme.chaos.nodes.SystemdMachines.NAMES;
+import static io.trireme.chaos.nodes.TestNamespace.await;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The .deb that {@code -Dinstall.deb} names, on three machines with systemd, and containerd with
+ * the systemd cgroup driver. Each test builds on the one before.
+ */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("systemd")
+@Tag("root")
+final class SystemdInstallIT {
+    private static final String FIRST = "machine-1";
+    private static final String SECOND = "machine-2";
+    private static final String THIRD = "machine-3";
+
+    /** A machine that leaves would keep its backups, if it had run long enough to have one. */
+    private static final String OPTIONS =
+            InstallIT.NO_EVICTION + " --timeout=10m --set=backup-interval=0";
+
+    /** The machines reach no registry, and may change neither OOM scores nor AppArmor profiles. */
+    private static final String CONTAINERD =
+            """
+            version = 2
+            [plugins."io.containerd.grpc.v1.cri"]
+            sandbox_image = "localhost/trireme/pause:1"
+            restrict_oom_score_adj = true
+            disable_apparmor = true
+            cni = { bin_dir = "/usr/lib/cni" }
+            [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
+            runtime_type = "io.containerd.runc.v2"
+            options = { SystemdCgroup = true }
+            """;
+
+    /** Each start of the container adds a line to its local volume, which it serves. */
+    private static final String APPLICATION =
+            """
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {name: data}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+            ---
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: db, labels: {app: db}}
+            spec:
+              nodeSelector: {kubernetes.io/hostname: machine-2}
+              terminationGracePeriodSeconds: 1
+              containers:
+              - name: main
+                image: localhost/trireme/busybox:1
+                command: [sh, -c, 'echo started >>/data/starts; trap exit TERM; httpd -f -h /data & wait']
+                resources: {limits: {memory: 64Mi}}
+                volumeMounts: [{name: data, mountPath: /data}]
+              volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]
+            ---
+            apiVersion: v1
+            kind: Service
+            metadata: {name: db}
+            spec: {selector: {app: db}, clusterIP: 10.96.7.7, ports: [{port: 80}]}
+            """;
+
+    private static SystemdMachines machines;
+
+    private interface Step {
+        void runOn(String machine) throws Exception;
+    }
+
+    @BeforeAll
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    static void installThePackage() throws Exception {
+        String deb = System.getProperty("install.deb");
+        assertNotNull(deb, "run `./trireme package deb`, and pass its file as -Dinstall.deb");
+        Path debian = SystemdMachines.requireDebian();
+        machines = SystemdMachines.open();
+        atOnce(
+                NAMES,
+                machine -> {
+                    machines.create(machine, debian);
+                    Files.copy(Path.of(deb), machines.file(machine, "/opt/trireme.deb"));
+                    // runc recommends criu, which would bring Python along.
+                    succeed(
+                            machine,
+                            "DEBIAN_FRONTEND=noninteractive apt-get install -y /opt/trireme.deb criu-");
+                    Files.writeString(
+                            machines.file(machine, "/etc/containerd/config.toml"), CONTAINERD);
+                    succeed(machine, "systemctl restart containerd");
+                });
+    }
+
+    @AfterAll
+    static void powerOff() throws Exception {
+        if (machines != null) {
+            try (var running = machines) {
+                running.copyJournals(Path.of("target", "systemd-logs"));
+            }
+        }
+    }
+
+    @Test
+    @Order(1)
+    void initAndTwoJoinsEnableAndStartTheUnits() throws Exception {
+        assertEquals("disabled inactive disabled inactive", unitStates(FIRST));
+
+        String join =
+                succeed(FIRST, "trireme init" + OPTIONS)
+                        .lines()
+                        .map(String::strip)
+                        .filter(line -> line.startsWith("trireme join "))
+                        .findFirst()
+                        .orElseThrow();
+        atOnce(List.of(SECOND, THIRD), machine -> succeed(machine, join + OPTIONS));
+
+        for (String machine : NAMES) {
+            assertEquals("enabled active enabled active", unitStates(machine), machine);
+            assertEquals(
+                    "trireme",
+                    succeed(
+                            machine,
+                            "stat -c %U /proc/$(systemctl show -P MainPID trireme-server)"));
+        }
+    }
+
+    @Test
+    @Order(2)
+    void checkPassesOnEveryNode() throws Exception {
+        String table = succeed(FIRST, "trireme check --timeout=5m");
+
+        for (String machine : NAMES) {
+            assertTrue(
+                    table.lines().anyMatch(row -> row.strip().matches(machine + "( +ok)+")), table);
+        }
+    }
+
+    @Test
+    @Order(3)
+    void podKeepsRunningWithItsLimitAfterADaemonReloadAndARestartOfTheAgent() throws Exception {
+        Files.writeString(machines.file(FIRST, "/root/db.yaml"), APPLICATION);
+        succeed(FIRST, "kubectl apply -f /root/db.yaml");
+        awaitStarts(1);
+        String uid = succeed(FIRST, "kubectl get pod db -o jsonpath={.metadata.uid}");
+
+        succeed(SECOND, "systemctl daemon-reload; systemctl restart trireme-agent");
+
+        await().untilAsserted(
+                        () -> assertEquals("db", succeed(FIRST, "kubectl exec db -- hostname")));
+        awaitStarts(1);
+        assertEquals(
+                String.valueOf(64 << 20),
+                succeed(
+                        SECOND,
+                        """
+                        find /sys/fs/cgroup -path '*pod%s.slice/memory.*' \
+                        '(' -name memory.max -o -name memory.limit_in_bytes ')' -exec cat {} +"""
+                                .formatted(uid.replace('-', '_'))));
+    }
+
+    @Test
+    @Order(4)
+    void rebootedMachineReturnsWithItsServerItsPodAndItsVolume() throws Exception {
+        machines.reboot(SECOND);
+
+        assertEquals("enabled active enabled active", unitStates(SECOND));
+        awaitStarts(2);
+        await().untilAsserted(() -> succeed(SECOND, "trireme status --timeout=60s"));
+        succeed(SECOND, "trireme check --timeout=5m --node=" + SECOND);
+    }
+
+    @Test
+    @Order(5)
+    void machineThatLeavesKeepsOnlyItsVolumes() throws Exception {
+        succeed(SECOND, "trireme leave");
+
+        assertEquals("disabled inactive disabled inactive", unitStates(SECOND));
+        assertEquals("/var/lib/trireme-volumes", succeed(SECOND, "set +e\n" + InstallIT.LEFTOVERS));
+        assertEquals("", succeed(SECOND, "systemctl list-units --no-legend 'kubepods*'"));
+        assertEquals("node/machine-1\nnode/machine-3", succeed(FIRST, "kubectl get nodes -o name"));
+        succeed(FIRST, "trireme status --timeout=60s");
+        succeed(SECOND, "apt-get purge -y trireme; test ! -e /opt/trireme");
+    }
+
+    /** Asks the pod through its Service, from another machine. */
+    private static void awaitStarts(int count) {
+        await().untilAsserted(
+                        () ->
+                                assertEquals(
+                                        "started\n".repeat(count).strip(),
+                                        succeed(
+                                                THIRD,
+                                                "timeout 5 busybox wget -qO- http://10.96.7.7/starts")));
+    }
+
+    private static String unitStates(String machine) throws IOException, InterruptedException {
+        return succeed(
+                machine,
+                """
+                for unit in trireme-server trireme-agent; do
+                  systemctl show -P UnitFileState $unit
+                  systemctl show -P ActiveState $unit
+                done | xargs""");
+    }
+
+    private static void atOnce(List<String> names, Step step) throws Exception {
+        List<Callable<Void>> steps =
+                names.stream()
+                        .<Callable<Void>>map(
+                                machine ->
+                                        () -> {
+                                            step.runOn(machine);
+                                            return null;
+                                        })
+                        .toList();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var result : threads.invokeAll(steps)) {
+                result.get();
+            }
+        }
+    }
+
+    private static String succeed(String machine, String commandLine)
+            throws IOException, InterruptedException {
+        return machines.type(machine, commandLine).requireSuccess().out().strip();
+    }
+}

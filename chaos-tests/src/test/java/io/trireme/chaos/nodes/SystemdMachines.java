@@ -1,0 +1,198 @@
+package io.trireme.chaos.nodes;
+
+import static io.trireme.chaos.nodes.TestNamespace.await;
+
+import io.trireme.chaos.cluster.Result;
+import io.trireme.chaos.cluster.RunningCommand;
+import io.trireme.chaos.machines.ExitHook;
+import io.trireme.chaos.machines.FileTree;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Three Debian machines whose process 1 is systemd, with systemd-networkd and systemd-resolved.
+ * They share the host's kernel. Their only network is a bridge that has no link to the host's.
+ */
+final class SystemdMachines implements AutoCloseable {
+    static final List<String> NAMES = List.of("machine-1", "machine-2", "machine-3");
+
+    private static final Path SCRIPTS =
+            Path.of("src/test/resources/io/trireme/chaos/nodes").toAbsolutePath();
+    private static final String SUBNET = "172.31.0.";
+    private static final String GATEWAY = SUBNET + 254;
+
+    private final Path directory;
+    private final RunningCommand lan;
+    private final ExitHook atExit;
+    private final Map<String, RunningCommand> boots = new ConcurrentHashMap<>();
+
+    private SystemdMachines(Path directory, RunningCommand lan) {
+        this.directory = directory;
+        this.lan = lan;
+        this.atExit = new ExitHook(directory.toString(), this::remove);
+    }
+
+    /** Creates the machines' network. No machine runs yet. */
+    static SystemdMachines open() throws IOException, InterruptedException {
+        var machines =
+                new SystemdMachines(
+                        Files.createTempDirectory("trireme-systemd-"),
+                        Programs.HOST.start(
+                                "unshare",
+                                "--net",
+                                "sh",
+                                "-ec",
+                                """
+                                ip link add lan up type bridge
+                                ip address add $0/24 dev lan
+                                echo connected
+                                exec sleep infinity""",
+                                GATEWAY));
+        machines.atExit.register();
+        if (machines.lan.awaitLine("connected"::equals, TestNamespace.LIMIT).isEmpty()) {
+            throw new AssertionError(machines.lan.await(TestNamespace.LIMIT).describe());
+        }
+        return machines;
+    }
+
+    /** The root file system that {@code -Dsystemd.root} names. It is created if it is missing. */
+    static Path requireDebian() throws IOException, InterruptedException {
+        Path root =
+                Path.of(System.getProperty("systemd.root", "../target/systemd-root"))
+                        .toAbsolutePath();
+        if (Files.notExists(root)) {
+            Programs.HOST.output(SCRIPTS + "/systemd-root.sh", root.toString());
+        }
+        return root;
+    }
+
+    /** Boots a new machine from a copy of a root file system. */
+    void create(String machine, Path debian) throws IOException, InterruptedException {
+        Programs.HOST.output("cp", "-a", "--reflink=auto", debian + "/.", file(machine, "/") + "/");
+        Files.writeString(
+                file(machine, "/etc/systemd/network/lan.network"),
+                """
+                [Match]
+                Name=eth0
+                [Network]
+                Address=%1$s/24
+                Gateway=%2$s
+                DNS=%2$s
+                """
+                        .formatted(SUBNET + number(machine), GATEWAY));
+        boot(machine);
+    }
+
+    /** Reboots a machine as its administrator does, and waits until all its units have started. */
+    void reboot(String machine) throws IOException, InterruptedException {
+        // The shutdown may end the command before it has returned, so its exit code says nothing.
+        enter(machine).run("systemctl", "reboot");
+        boots.get(machine).await(TestNamespace.LIMIT.multipliedBy(2));
+        boot(machine);
+    }
+
+    private void boot(String machine) throws IOException, InterruptedException {
+        RunningCommand boot =
+                Programs.HOST.start(
+                        SCRIPTS + "/systemd-machine.sh",
+                        file(machine, "/").toString(),
+                        machine,
+                        "02:00:00:00:00:0" + number(machine),
+                        String.valueOf(lan.pid()));
+        boots.put(machine, boot);
+        await().until(
+                        () ->
+                                !boot.alive()
+                                        || (findInit(machine).isPresent()
+                                                && type(machine, "true").success()));
+        if (!boot.alive()) {
+            throw new AssertionError(boot.await(TestNamespace.LIMIT).describe());
+        }
+        type(machine, "systemctl is-system-running --wait || ! systemctl --failed")
+                .requireSuccess();
+    }
+
+    /** The host's path to a file on a machine's disk. */
+    Path file(String machine, String absolutePath) {
+        return directory.resolve(machine + absolutePath);
+    }
+
+    /** Runs a command line as root would type it, with kubectl as administrator. */
+    Result type(String machine, String commandLine) throws IOException, InterruptedException {
+        return enter(machine)
+                .run(
+                        "systemd-run",
+                        "--pipe",
+                        "--wait",
+                        "--quiet",
+                        "--collect",
+                        "--expand-environment=no",
+                        "--setenv=HOME=/root",
+                        "--setenv=KUBECONFIG=/etc/trireme/admin.kubeconfig",
+                        "sh",
+                        "-ec",
+                        commandLine);
+    }
+
+    private Programs enter(String machine) {
+        long init =
+                findInit(machine).orElseThrow(() -> new AssertionError(machine + " is off")).pid();
+        return new Programs(
+                List.of("nsenter", "--all", "--target=" + init, "env", "-i", "PATH=/usr/bin"));
+    }
+
+    /** The script starts unshare, whose child becomes systemd. */
+    private Optional<ProcessHandle> findInit(String machine) {
+        return ProcessHandle.of(boots.get(machine).pid()).stream()
+                .flatMap(ProcessHandle::children)
+                .flatMap(ProcessHandle::children)
+                .filter(process -> process.info().command().orElse("").endsWith("/systemd"))
+                .findFirst();
+    }
+
+    private static int number(String machine) {
+        return NAMES.indexOf(machine) + 1;
+    }
+
+    /** Writes the journal of each running machine, for people to read after a failure. */
+    void copyJournals(Path target) throws IOException, InterruptedException {
+        Files.createDirectories(target);
+        for (String machine : boots.keySet()) {
+            if (findInit(machine).isPresent()) {
+                Files.writeString(
+                        target.resolve(machine + ".log"),
+                        enter(machine).run("journalctl", "--output=short-precise").out());
+            }
+        }
+    }
+
+    private void remove() throws IOException, InterruptedException {
+        for (RunningCommand boot : boots.values()) {
+            if (boot.alive()) {
+                ProcessHandle.of(boot.pid()).ifPresent(ProcessHandle::destroy);
+            }
+        }
+        for (RunningCommand boot : boots.values()) {
+            boot.await(TestNamespace.LIMIT);
+        }
+        lan.close();
+        FileTree.delete(directory);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            remove();
+            atExit.cancel();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while stopping the machines", e);
+        }
+    }
+}
