@@ -37,6 +37,7 @@ power_on() {
 }
 
 power_off() {
+  trap '' INT TERM
   [ -z "${machine:-}" ] || kill -KILL "$machine" 2>/dev/null || true
   for cgroup in "${cgroups[@]}"; do
     # A cgroup is busy until the kernel has ended its processes.
