@@ -27,7 +27,7 @@ final class ClusterConnection implements AutoCloseable {
     static final String USER_AGENT = "kubelet/trireme-agent";
 
     private static final Logger log = LoggerFactory.getLogger(ClusterConnection.class);
-    private static final String CA_FILE = "ca.crt";
+    static final String CA_FILE = "ca.crt";
 
     /** After this time a renewal starts over, and notices if the certificate has expired. */
     private static final Duration RENEWAL_TIMEOUT = Duration.ofMinutes(15);
