@@ -38,6 +38,7 @@ import io.trireme.node.network.NetworkGate;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
 import io.trireme.node.network.PodRangeGate;
+import io.trireme.node.offline.OfflineStart;
 import io.trireme.node.policy.PolicyEnforcer;
 import io.trireme.node.proxy.ServiceProxy;
 import io.trireme.node.task.Deadline;
@@ -63,6 +64,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -84,6 +86,8 @@ public final class Agent implements AutoCloseable {
     private ClusterConnection cluster;
     private NodeContext node;
     private KernelMonitor kernel;
+    private OfflineStart offline;
+    private Optional<Supplier<List<Pod>>> kubeletPods = Optional.empty();
 
     private Agent(AgentConfig config) {
         this.config = config;
@@ -118,7 +122,14 @@ public final class Agent implements AutoCloseable {
             throws IOException, InterruptedException {
         directory = add(DataDirectory.open(config.dataDirectory()));
         cluster = add(ClusterConnection.open(config, directory, clock, random));
-        ApiClient client = cluster.client();
+        offline =
+                add(
+                        OfflineStart.open(
+                                directory.path("saved-state"),
+                                config.savedState(),
+                                config.nodeName(),
+                                cluster.client()));
+        ApiClient client = offline.client();
         var metrics = new MetricRegistry();
         var eventLoops =
                 new MultiThreadIoEventLoopGroup(
@@ -189,6 +200,7 @@ public final class Agent implements AutoCloseable {
             Path ipam = config.dataDirectory().resolve("ipam");
             startKubelet(clusterDns, PodRangeGate.open(gate, ipam, node));
         }
+        offline.follow(node.informers(), kubeletPods);
         log.atInfo()
                 .addKeyValue("node", config.nodeName())
                 .addKeyValue("address", config.nodeAddress().getHostAddress())
@@ -263,10 +275,12 @@ public final class Agent implements AutoCloseable {
                                 gate,
                                 network,
                                 peerImages));
+        kubeletPods = Optional.of(kubelet::pods);
         add(LogRotator.open(runtime));
         add(
                 LocalVolumeDirectories.open(
                         config.localVolumesDirectory(),
+                        config.localVolumesRetention(),
                         kubeletConfig.rootDirectory().resolve("pods"),
                         node));
         var certificate = add(ServingCertificate.open(node, directory, cluster.servers()));

@@ -10,7 +10,9 @@ import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.retry.Backoff;
+import io.trireme.node.RestoredVersion;
 import io.trireme.node.cri.CriException;
+import io.trireme.node.kubelet.fence.PodFence;
 import io.trireme.node.kubelet.plugin.DeviceException;
 import io.trireme.node.kubelet.pod.AdmissionPlan;
 import io.trireme.node.kubelet.pod.PodAction;
@@ -59,6 +61,7 @@ final class PodWorker {
     private final PodCleanup cleanup;
     private final StaleSandboxes stale;
     private final OomKills oomKills;
+    private final PodFence fence;
     private final AtomicBoolean inputChanged = new AtomicBoolean();
 
     private volatile Pod desired;
@@ -91,6 +94,7 @@ final class PodWorker {
         this.cleanup = new PodCleanup(parts);
         this.stale = new StaleSandboxes(parts, wakeup, this::terminate);
         this.oomKills = new OomKills(() -> parts.cgroups().oomKills(desired));
+        this.fence = new PodFence(parts.fence(), parts.context(), wakeup);
     }
 
     void update(Pod pod) {
@@ -211,6 +215,14 @@ final class PodWorker {
         }
         RuntimePod runtime =
                 stale.mark(pod, oomKills.mark(observer.observe())).withLostContainers(status);
+        if (RestoredVersion.isOn(pod)
+                && !gone
+                && !admitted
+                && !parts.files().podUids().contains(pod.getMetadata().getUid())) {
+            // The pod was evicted or removed after it was saved. Only a server can start it again.
+            observed = true;
+            return false;
+        }
         acceptTermination(pod);
         Optional<Problem> resizePending = Optional.empty();
         if (PodStates.active(pod) && failure.isEmpty()) {
@@ -228,6 +240,7 @@ final class PodWorker {
         }
         probers.update(new PodSituation(pod, runtime, actions.progress(Map.of(), failure)), status);
         var situation = new PodSituation(pod, runtime, actions.progress(probers.states(), failure));
+        fence.update(situation, gone);
         sandboxId = situation.findSandbox().map(SandboxInstance::id);
         parts.network().update(desired, podNetworkAddresses(situation), this::wake);
         // Withhold the terminal phase while claims are prepared: it lets them be deallocated.
@@ -248,7 +261,7 @@ final class PodWorker {
             actions.retryNow();
         }
         List<PodAction> plan = stale.delayReplacement(PodPlan.plan(situation));
-        actions.execute(situation, withoutEarlyStarts(situation, plan));
+        actions.execute(situation, fence.restrict(pod, withoutEarlyStarts(situation, plan)));
         return false;
     }
 

@@ -11,12 +11,15 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
+import io.trireme.node.RestoredVersion;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
 import io.trireme.node.kubelet.config.ContainerConfigs;
 import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
+import io.trireme.node.kubelet.fence.Enforcer;
+import io.trireme.node.kubelet.fence.NodeFence;
 import io.trireme.node.kubelet.image.ImagePuller;
 import io.trireme.node.kubelet.image.NodeCredentials;
 import io.trireme.node.kubelet.image.PeerImages;
@@ -111,13 +114,23 @@ public final class PodWorkers implements AutoCloseable {
                                 peers),
                         new Checks(runtime, context.eventLoops()),
                         new PodStatusWriter(context, pods),
-                        node.network());
+                        node.network(),
+                        new NodeFence(
+                                context,
+                                root,
+                                new Enforcer(
+                                        Enforcer.RUN_DIRECTORY.resolve(context.nodeName()),
+                                        node.cgroupMount(),
+                                        node.policy().fenceWatchdog()),
+                                reporter::wakeLease));
         this.staticPods =
                 new StaticPods(
                         parts, this, pods, node.informer(), node.policy().manifestDirectory());
     }
 
     public void start() {
+        parts.fence().start();
+        reporter.extendLease(parts.fence());
         parts.statusWriter().start();
         parts.volumes().start(plugins, uid -> find(uid).ifPresent(PodWorker::inputChanged));
         parts.devices().start(plugins, parts.volumes().podsOnDisk(), this::findListedPods);
@@ -131,7 +144,7 @@ public final class PodWorkers implements AutoCloseable {
     }
 
     private Optional<List<Pod>> findListedPods() {
-        return pods.hasSynced() ? Optional.of(pods()) : Optional.empty();
+        return RestoredVersion.hasSyncedWithServer(pods) ? Optional.of(pods()) : Optional.empty();
     }
 
     /** Lets pods that wait for an image look for it again. */
@@ -243,8 +256,10 @@ public final class PodWorkers implements AutoCloseable {
     /** Ends the pods that were deleted while the agent was down, and removes what they left. */
     private void sweepForever() throws InterruptedException {
         while (true) {
-            // Before its first list, the informer would make every pod look deleted.
-            boolean ready = pods.hasSynced() && parts.monitor().health().runtimeProblem().isEmpty();
+            // Before its first list from a server, the informer would make pods look deleted.
+            boolean ready =
+                    RestoredVersion.hasSyncedWithServer(pods)
+                            && parts.monitor().health().runtimeProblem().isEmpty();
             if (ready) {
                 endOrphans(uid -> !PodOrigin.isStatic(uid));
             }
@@ -256,6 +271,7 @@ public final class PodWorkers implements AutoCloseable {
         var leftovers = new TreeSet<>(parts.monitor().podUids());
         leftovers.addAll(parts.volumes().podsOnDisk());
         leftovers.addAll(parts.files().podUids());
+        leftovers.addAll(parts.fence().podUids());
         leftovers.removeIf(uids.negate());
         pods.list().forEach(pod -> leftovers.remove(pod.getMetadata().getUid()));
         leftovers.removeAll(byUid.keySet());
@@ -294,6 +310,7 @@ public final class PodWorkers implements AutoCloseable {
     public void close() {
         sweeper.interrupt();
         tasks.close();
+        parts.fence().close();
         parts.statusWriter().close();
         parts.references().close();
         plugins.close();
