@@ -12,6 +12,7 @@ import io.trireme.client.json.ObjectCodec;
 import io.trireme.client.retry.Backoff;
 import io.trireme.node.RestoredVersion;
 import io.trireme.node.cri.CriException;
+import io.trireme.node.kubelet.fence.PodFence;
 import io.trireme.node.kubelet.plugin.DeviceException;
 import io.trireme.node.kubelet.pod.AdmissionPlan;
 import io.trireme.node.kubelet.pod.PodAction;
@@ -59,6 +60,7 @@ final class PodWorker {
     private final PodActions actions;
     private final PodCleanup cleanup;
     private final StaleSandboxes stale;
+    private final PodFence fence;
     private final AtomicBoolean inputChanged = new AtomicBoolean();
 
     private volatile Pod desired;
@@ -90,6 +92,7 @@ final class PodWorker {
         this.actions = new PodActions(parts, observer, tasks, wakeup);
         this.cleanup = new PodCleanup(parts);
         this.stale = new StaleSandboxes(parts, wakeup, this::terminate);
+        this.fence = new PodFence(parts.fence(), parts.context(), wakeup);
     }
 
     void update(Pod pod) {
@@ -234,6 +237,7 @@ final class PodWorker {
         }
         probers.update(new PodSituation(pod, runtime, actions.progress(Map.of(), failure)), status);
         var situation = new PodSituation(pod, runtime, actions.progress(probers.states(), failure));
+        fence.update(situation, gone);
         sandboxId = situation.findSandbox().map(SandboxInstance::id);
         parts.network().update(desired, podNetworkAddresses(situation), this::wake);
         // Withhold the terminal phase while claims are prepared: it lets them be deallocated.
@@ -254,7 +258,7 @@ final class PodWorker {
             actions.retryNow();
         }
         List<PodAction> plan = stale.delayReplacement(PodPlan.plan(situation));
-        actions.execute(situation, withoutEarlyStarts(situation, plan));
+        actions.execute(situation, fence.restrict(pod, withoutEarlyStarts(situation, plan)));
         return false;
     }
 
