@@ -17,6 +17,7 @@ import io.trireme.client.ResourceClient;
 import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.node.NodeContext;
+import io.trireme.node.RestoredVersion;
 import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
@@ -104,14 +105,14 @@ public final class LocalVolumeDirectories implements AutoCloseable {
                 node.getMetadata().getAnnotations(), LocalVolumeProtocol.REQUESTS);
     }
 
+    /** A request in the saved state may have been withdrawn, and its volume deleted since. */
+    private Optional<Node> findNode() {
+        return informer.find(key).filter(node -> !RestoredVersion.isOn(node));
+    }
+
     /** The volumes with this request that do not have its result yet. */
     private List<String> pending(String request, String result) {
-        return informer
-                .find(key)
-                .map(LocalVolumeDirectories::requests)
-                .orElse(Map.of())
-                .entrySet()
-                .stream()
+        return findNode().map(LocalVolumeDirectories::requests).orElse(Map.of()).entrySet().stream()
                 .filter(
                         entry ->
                                 entry.getValue().equals(request)
@@ -127,7 +128,7 @@ public final class LocalVolumeDirectories implements AutoCloseable {
         for (String volume : pending(RESTORE, RESTORED)) {
             attempt(volume, RESTORED, creator, () -> deleted.restore(volume));
         }
-        Optional<Node> node = informer.find(key);
+        Optional<Node> node = findNode();
         if (node.isPresent()) {
             results.keySet().retainAll(requests(node.get()).keySet());
             report(node.get().getMetadata());
