@@ -28,6 +28,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -185,8 +186,10 @@ public final class Scheduler implements PodEvaluator, NodeLossEvaluator, AutoClo
     }
 
     @Override
-    public List<DisplacedPod> evaluateLoss(String nodeName) throws InterruptedException {
-        return loop.evaluateLoss(nodeName);
+    public List<DisplacedPod> evaluateLoss(
+            String nodeName, Function<Pod, Optional<String>> fenceObstacle)
+            throws InterruptedException {
+        return loop.evaluateLoss(nodeName, fenceObstacle);
     }
 
     @Override

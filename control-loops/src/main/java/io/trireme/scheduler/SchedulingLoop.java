@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** The scheduling thread, which owns the core, and the environment that the core runs in. */
@@ -195,8 +196,9 @@ final class SchedulingLoop implements Environment {
         return evaluate("pod", () -> core.evaluate(pod));
     }
 
-    List<DisplacedPod> evaluateLoss(String nodeName) throws InterruptedException {
-        return evaluate("node", () -> core.evaluateLoss(nodeName));
+    List<DisplacedPod> evaluateLoss(String nodeName, Function<Pod, Optional<String>> fenceObstacle)
+            throws InterruptedException {
+        return evaluate("node", () -> core.evaluateLoss(nodeName, fenceObstacle));
     }
 
     private <T> T evaluate(String subject, Callable<T> evaluation) throws InterruptedException {

@@ -1,6 +1,7 @@
 package io.trireme.controllers.fence;
 
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.api.pod.PodStates;
 import io.trireme.client.events.EventRecorder;
@@ -15,9 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** The reasons why fenced pods cannot move, and the Events that report them. */
-final class FailoverObstacles {
+public final class FailoverObstacles {
     /** A node that enforces the fence declares a new pod well within this time. */
     private static final Duration DECLARATION_TIME = Duration.ofSeconds(15);
 
@@ -41,6 +43,16 @@ final class FailoverObstacles {
     }
 
     Optional<String> find(Pod pod, FenceDeclaration declaration) {
+        return find(pod, volumes.of(pod), declaration);
+    }
+
+    /**
+     * The reason why a pod that asks for fenced failover does not get it.
+     *
+     * @param volumes those of the pod's claims
+     */
+    public static Optional<String> find(
+            Pod pod, Stream<PersistentVolume> volumes, FenceDeclaration declaration) {
         Optional<String> owner = Owners.controllerOf(pod).map(OwnerReference::getKind);
         if (owner.isEmpty() && !PodStates.terminating(pod)) {
             return Optional.of("no controller would create it again");
@@ -48,7 +60,7 @@ final class FailoverObstacles {
         if (owner.filter(Set.of("DaemonSet", "Node")::contains).isPresent()) {
             return Optional.of("a DaemonSet's pod or a static pod belongs to its node");
         }
-        return volumes.findLocal(pod)
+        return FencedVolumes.findLocal(volumes)
                 .map(volume -> "its volume " + volume + " is local to the node")
                 .or(
                         () ->

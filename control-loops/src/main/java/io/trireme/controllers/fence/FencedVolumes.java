@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /** The PersistentVolumes of pods, from the controller's caches. */
 record FencedVolumes(Informer<PersistentVolumeClaim> claims, Informer<PersistentVolume> volumes) {
     /** The name of a volume of the pod that only one node can mount. */
-    Optional<String> findLocal(Pod pod) {
-        return of(pod).filter(FencedVolumes::isLocal)
+    static Optional<String> findLocal(Stream<PersistentVolume> ofPod) {
+        return ofPod.filter(FencedVolumes::isLocal)
                 .map(one -> one.getMetadata().getName())
                 .findFirst();
     }
@@ -34,7 +34,7 @@ record FencedVolumes(Informer<PersistentVolumeClaim> claims, Informer<Persistent
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private Stream<PersistentVolume> of(Pod pod) {
+    Stream<PersistentVolume> of(Pod pod) {
         return PodClaims.of(pod).stream()
                 .flatMap(key -> claims.find(key).stream())
                 .flatMap(

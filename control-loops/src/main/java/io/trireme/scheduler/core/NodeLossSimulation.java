@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The loss of one node, played through in the cache and then undone. As in a real loss, the Node
@@ -48,11 +49,17 @@ final class NodeLossSimulation {
     private final ClusterCache cache;
     private final Map<String, Framework> frameworks;
     private final NodeInfo lost;
+    private final Function<Pod, Optional<String>> fenceObstacle;
 
-    NodeLossSimulation(ClusterCache cache, Map<String, Framework> frameworks, NodeInfo lost) {
+    NodeLossSimulation(
+            ClusterCache cache,
+            Map<String, Framework> frameworks,
+            NodeInfo lost,
+            Function<Pod, Optional<String>> fenceObstacle) {
         this.cache = cache;
         this.frameworks = frameworks;
         this.lost = lost;
+        this.fenceObstacle = fenceObstacle;
     }
 
     List<DisplacedPod> run() {
@@ -90,7 +97,7 @@ final class NodeLossSimulation {
             var _ = cache.putNode(unreachable(original));
             for (PodInfo pod : replaced) {
                 cache.removePod(pod.key());
-                if (!FencedPods.isRequested(pod.pod())) {
+                if (!failsOver(pod.pod())) {
                     cache.putPod(evicted(pod));
                 }
             }
@@ -108,22 +115,33 @@ final class NodeLossSimulation {
     /** Empty if a controller replaces the pod and this scheduler places the replacement. */
     private Optional<Result> findFixedFate(PodInfo pod) {
         String kind = Owners.controllerOf(pod.pod()).map(OwnerReference::getKind).orElse("");
-        boolean fenced = FencedPods.isRequested(pod.pod());
+        boolean fenced = failsOver(pod.pod());
         if (kind.equals("DaemonSet") || PodOrigin.isMirror(pod.pod())) {
             return Result.of(Fate.ENDS, "it belongs to this node");
         } else if (kind.isEmpty()) {
             return Result.of(Fate.STAYS, "no controller replaces it");
         } else if (kind.equals("StatefulSet") && !fenced) {
-            return Result.of(
-                    Fate.STAYS,
-                    "a StatefulSet's pod waits for an operator, unless it has the annotation %s: %s"
-                            .formatted(FencedPods.ANNOTATION, FencedPods.FENCED));
+            return Result.of(Fate.STAYS, whyStatefulPodStays(pod.pod()));
         } else if (!fenced && isNeverEvicted(pod.pod())) {
             return Result.of(Fate.STAYS, "it tolerates " + UNREACHABLE + " forever");
         } else if (!frameworks.containsKey(pod.schedulerName())) {
             return Result.of(Fate.UNKNOWN, "its scheduler is " + pod.schedulerName());
         }
         return Optional.empty();
+    }
+
+    /** A pod whose fenced failover has an obstacle fares like one that never asked for it. */
+    private boolean failsOver(Pod pod) {
+        return FencedPods.isRequested(pod) && fenceObstacle.apply(pod).isEmpty();
+    }
+
+    private String whyStatefulPodStays(Pod pod) {
+        return Optional.of(pod)
+                .filter(FencedPods::isRequested)
+                .flatMap(fenceObstacle)
+                .orElse(
+                        "a StatefulSet's pod waits for an operator, unless it has the annotation %s: %s"
+                                .formatted(FencedPods.ANNOTATION, FencedPods.FENCED));
     }
 
     private static boolean isNeverEvicted(Pod pod) {

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * The state machine of the scheduler: cluster changes go in, decisions come out.
@@ -337,9 +338,10 @@ public final class SchedulerCore {
     }
 
     /** See {@link NodeLossEvaluator}. A node that is not known yet has no pods. */
-    public List<DisplacedPod> evaluateLoss(String nodeName) {
+    public List<DisplacedPod> evaluateLoss(
+            String nodeName, Function<Pod, Optional<String>> fenceObstacle) {
         return cache.findNode(nodeName)
-                .map(node -> new NodeLossSimulation(cache, frameworks, node).run())
+                .map(node -> new NodeLossSimulation(cache, frameworks, node, fenceObstacle).run())
                 .orElse(List.of());
     }
 

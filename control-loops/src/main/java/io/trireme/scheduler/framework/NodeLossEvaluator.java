@@ -1,6 +1,10 @@
 package io.trireme.scheduler.framework;
 
+import io.fabric8.kubernetes.api.model.Pod;
+
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** Evaluates the loss of a node without side effects, on a leader or a standby. */
 @FunctionalInterface
@@ -9,7 +13,10 @@ public interface NodeLossEvaluator {
      * Places the replacements of the node's pods one after the other, each on top of the earlier
      * ones. Extenders are not called, and nothing is preempted.
      *
+     * @param fenceObstacle finds why a pod that asks for fenced failover does not get it. It runs
+     *     on the scheduler's thread
      * @throws IllegalStateException if the caches have not synced or the scheduler is closed
      */
-    List<DisplacedPod> evaluateLoss(String nodeName) throws InterruptedException;
+    List<DisplacedPod> evaluateLoss(String nodeName, Function<Pod, Optional<String>> fenceObstacle)
+            throws InterruptedException;
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 class NodeLossSimulationTest {
     private final TestCore scheduler = TestCore.with();
@@ -28,8 +29,17 @@ class NodeLossSimulationTest {
         return pod;
     }
 
+    /** The pods whose names begin with "blocked" have an obstacle to their fenced failover. */
+    private List<DisplacedPod> evaluate(String node) {
+        return scheduler.core.evaluateLoss(
+                node,
+                pod ->
+                        Optional.of("an obstacle")
+                                .filter(_ -> pod.getMetadata().getName().startsWith("blocked")));
+    }
+
     private List<String> lose(String node) {
-        return scheduler.core.evaluateLoss(node).stream()
+        return evaluate(node).stream()
                 .map(one -> "%s %s %s".formatted(name(one), one.fate(), one.nodeName()).strip())
                 .toList();
     }
@@ -50,8 +60,7 @@ class NodeLossSimulationTest {
         assertEquals(List.of("vip MOVES b", "low UNSCHEDULABLE"), lose("a"));
 
         assertEquals(
-                "0/1 nodes are available: 1 Insufficient cpu.",
-                scheduler.core.evaluateLoss("a").getLast().reason());
+                "0/1 nodes are available: 1 Insufficient cpu.", evaluate("a").getLast().reason());
         assertEquals(before, scheduler.core.sizes());
         assertEquals("b", scheduler.schedule(pod("large", requests("cpu: 3"))));
         assertEquals("a", scheduler.schedule(pod("small", requests("cpu: 500m"))));
@@ -83,6 +92,28 @@ class NodeLossSimulationTest {
     }
 
     @Test
+    void fencedPodWithAnObstacleFaresLikeAnUnfencedOne() {
+        scheduler.put(node("a", "z"), node("b", "z"));
+        for (Pod pod :
+                List.of(
+                        owned("StatefulSet", "blocked-db", "a", requests("")),
+                        owned(
+                                "ReplicaSet",
+                                "blocked-tolerant",
+                                "a",
+                                "tolerations: [{operator: Exists}]"),
+                        owned("ReplicaSet", "blocked-web", "a", requests("")))) {
+            pod.getMetadata().setAnnotations(Map.of("trireme.io/failover", "fenced"));
+            scheduler.put(pod);
+        }
+
+        assertEquals(
+                List.of("blocked-db STAYS", "blocked-tolerant STAYS", "blocked-web MOVES b"),
+                lose("a"));
+        assertEquals("an obstacle", evaluate("a").getFirst().reason());
+    }
+
+    @Test
     void lostNodeStillCountsForASpreadConstraintUnlessItsTaintsAreHonored() {
         String spread =
                 "topologySpreadConstraints: [{maxSkew: 1, topologyKey: host, whenUnsatisfiable: DoNotSchedule, nodeTaintsPolicy: %s, labelSelector: {matchLabels: {app: %s}}}]";
@@ -101,6 +132,6 @@ class NodeLossSimulationTest {
         assertEquals(List.of("aware1 MOVES b", "strict1 UNSCHEDULABLE"), lose("a"));
         assertEquals(
                 List.of(false, true),
-                scheduler.core.evaluateLoss("a").stream().map(DisplacedPod::hasReadyPeer).toList());
+                evaluate("a").stream().map(DisplacedPod::hasReadyPeer).toList());
     }
 }

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -113,8 +114,10 @@ public final class BuiltInScheduler implements PodEvaluator, NodeLossEvaluator {
     }
 
     @Override
-    public List<DisplacedPod> evaluateLoss(String nodeName) throws InterruptedException {
-        return requireRunning().evaluateLoss(nodeName);
+    public List<DisplacedPod> evaluateLoss(
+            String nodeName, Function<Pod, Optional<String>> fenceObstacle)
+            throws InterruptedException {
+        return requireRunning().evaluateLoss(nodeName, fenceObstacle);
     }
 
     private Scheduler requireRunning() {

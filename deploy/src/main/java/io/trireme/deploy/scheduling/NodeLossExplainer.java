@@ -3,13 +3,17 @@ package io.trireme.deploy.scheduling;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodIP;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.trireme.api.GroupResource;
 import io.trireme.api.pod.NodeSelectors;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.client.lease.FenceDeclaration;
+import io.trireme.controllers.fence.FailoverObstacles;
 import io.trireme.controllers.workload.Owners;
 import io.trireme.controllers.workload.PodClaims;
 import io.trireme.deploy.scheduling.NodeLoss.LostPod;
@@ -41,6 +45,8 @@ public final class NodeLossExplainer {
 
     private static final GroupResource SERVICES = new GroupResource("", "services");
     private static final GroupResource VOLUMES = new GroupResource("", "persistentvolumes");
+    private static final GroupResource CLAIMS = new GroupResource("", "persistentvolumeclaims");
+    private static final GroupResource LEASES = new GroupResource("coordination.k8s.io", "leases");
     private static final GroupResource SLICES =
             new GroupResource("discovery.k8s.io", "endpointslices");
 
@@ -83,7 +89,13 @@ public final class NodeLossExplainer {
     private NodeLoss explain(Node node, Function<List<Pod>, List<LostVolume>> volumes)
             throws InterruptedException {
         String name = node.getMetadata().getName();
-        List<DisplacedPod> displaced = scheduler.evaluateLoss(name);
+        FenceDeclaration fence =
+                objects.find(LEASES, "kube-node-lease", name)
+                        .map(lease -> FenceDeclaration.of(ObjectCodec.fromTree(lease, Lease.class)))
+                        .orElse(FenceDeclaration.NONE);
+        List<DisplacedPod> displaced =
+                scheduler.evaluateLoss(
+                        name, pod -> FailoverObstacles.find(pod, volumesOf(pod), fence));
         List<Pod> pods = displaced.stream().map(DisplacedPod::pod).toList();
         var hosts = new HashSet<>(Set.of(name));
         if (node.getStatus() != null) {
@@ -101,6 +113,15 @@ public final class NodeLossExplainer {
                         .map(NodeLossExplainer::describe)
                         .toList(),
                 volumes.apply(pods));
+    }
+
+    private Stream<PersistentVolume> volumesOf(Pod pod) {
+        return PodClaims.of(pod).stream()
+                .flatMap(key -> objects.find(CLAIMS, key.namespace(), key.name()).stream())
+                .map(claim -> claim.at("/spec/volumeName").asString(""))
+                .filter(name -> !name.isEmpty())
+                .flatMap(name -> objects.find(VOLUMES, "", name).stream())
+                .map(volume -> ObjectCodec.fromTree(volume, PersistentVolume.class));
     }
 
     /**

@@ -37,7 +37,7 @@ final class NodeLossExplainerTest {
     private final AtomicInteger evaluations = new AtomicInteger();
     private final NodeLossExplainer explainer =
             new NodeLossExplainer(
-                    node -> {
+                    (node, _) -> {
                         evaluations.incrementAndGet();
                         return displaced.getOrDefault(node, List.of());
                     },
@@ -138,6 +138,38 @@ final class NodeLossExplainerTest {
                   shop/web   b
                 """,
                 NodeLossText.of(explainer.explain(node)));
+    }
+
+    @Test
+    void fencedPodMovesOnlyIfItsNodeDeclaresItAndItsVolumeIsNotLocal() throws InterruptedException {
+        Node node = addNode("a");
+        Pod pod =
+                ObjectCodec.fromTree(
+                        tree(
+                                "{metadata: {namespace: shop, name: db-0, uid: u, ownerReferences: [{kind: StatefulSet, name: db, controller: true}]}, spec: {volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]}}"),
+                        Pod.class);
+        var reasons = new ArrayList<String>();
+        var asking =
+                new NodeLossExplainer(
+                        (_, obstacle) -> {
+                            reasons.add(obstacle.apply(pod).orElse("none"));
+                            return List.of();
+                        },
+                        objects,
+                        _ -> new QuorumLoss(List.of(), 3, 2, 3, true));
+
+        var _ = asking.explain(node);
+        objects.add(
+                "leases",
+                "{metadata: {name: a, annotations: {trireme.io/fence-renewal: never, trireme.io/fence-seconds: '15', trireme.io/fence-pods: u}}}");
+        var _ = asking.explain(node);
+        objects.add("persistentvolumeclaims", "{metadata: {name: data}, spec: {volumeName: disk}}");
+        objects.add("persistentvolumes", "{metadata: {name: disk}, spec: {local: {path: /d}}}");
+        var _ = asking.explain(node);
+
+        assertTrue(reasons.getFirst().contains("A stock kubelet"), reasons::toString);
+        assertEquals(
+                List.of("none", "its volume disk is local to the node"), reasons.subList(1, 3));
     }
 
     @Test
