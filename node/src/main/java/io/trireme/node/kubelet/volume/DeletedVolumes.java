@@ -95,27 +95,43 @@ final class DeletedVolumes {
         return expiries;
     }
 
-    /** Purges the oldest directory if it has expired or the disk is short; returns whether. */
+    /**
+     * Purges the oldest directory if it has expired or the disk is short; returns whether. One that
+     * cannot be removed does not hold up the others.
+     */
     boolean purgeOldest() throws IOException {
-        List<Entry> entries = entries();
-        if (entries.isEmpty()) {
-            return false;
+        Optional<IOException> failure = Optional.empty();
+        for (Entry entry : entries().reversed()) {
+            try {
+                if (purgeIfDue(entry)) {
+                    return true;
+                }
+                break;
+            } catch (IOException e) {
+                failure = Optional.of(e);
+            }
         }
-        Entry oldest = entries.getLast();
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+        return false;
+    }
+
+    private boolean purgeIfDue(Entry entry) throws IOException {
         boolean expired =
-                oldest.deleted().equals(PURGING)
-                        || !oldest.deleted().plus(retention).isAfter(clock.instant());
+                entry.deleted().equals(PURGING)
+                        || !entry.deleted().plus(retention).isAfter(clock.instant());
         if (!expired && !isDiskShort()) {
             return false;
         }
-        FileName purging = new Entry(PURGING, oldest.volume()).name();
+        FileName purging = new Entry(PURGING, entry.volume()).name();
         try (var parent = open()) {
-            parent.rename(oldest.name(), purging);
+            parent.rename(entry.name(), purging);
             parent.sync();
             TreeRemoval.remove(parent, purging);
         }
         log.atInfo()
-                .addKeyValue("volume", oldest.volume())
+                .addKeyValue("volume", entry.volume())
                 .addKeyValue("reason", expired ? "expired" : "low disk space")
                 .log("deleted local volume purged");
         return true;
@@ -140,7 +156,7 @@ final class DeletedVolumes {
 
     /** Newest first. */
     private List<Entry> entries() throws IOException {
-        if (Files.notExists(directory)) {
+        if (!Files.isDirectory(directory)) {
             return List.of();
         }
         try (var files = Files.list(directory)) {

@@ -255,6 +255,26 @@ final class LocalVolumeScenarios implements AutoCloseable {
         assertEquals(Map.of("pvc-1", "2030-01-01T05:00:00Z"), deleted.expiries());
     }
 
+    public void volumeThatCannotBePurgedDoesNotHoldUpTheOthers() throws Exception {
+        // A purge begins with a rename, which fails for a mount point.
+        Path blocked = Files.createDirectory(data.resolve(".deleted-1-pvc-1"));
+        commands.run("mount", "-t", "tmpfs", "tmpfs", blocked.toString());
+        Path next = Files.createDirectory(data.resolve(".deleted-2-pvc-2"));
+        var deleted = new DeletedVolumes(data, Duration.ofHours(1), node.context.clock());
+
+        assertTrue(deleted.purgeOldest());
+
+        assertFalse(Files.exists(next));
+        assertThrows(IOException.class, deleted::purgeOldest);
+    }
+
+    public void fileInPlaceOfTheDirectoryDoesNotStopTheNodesReport() throws Exception {
+        Path file = Files.createFile(root.resolve("file"));
+
+        assertEquals(
+                Map.of(), new DeletedVolumes(file, Duration.ZERO, node.context.clock()).expiries());
+    }
+
     public void interruptedPurgeIsFinishedAndNeverRestored() throws Exception {
         Files.createFile(Files.createDirectory(data.resolve(".deleted-0-pvc-1")).resolve("half"));
         var deleted = new DeletedVolumes(data, Duration.ofDays(100_000), node.context.clock());
