@@ -8,6 +8,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +112,23 @@ final class Manifests {
                         condition ->
                                 JOB_ENDS.contains(condition.path("type").asString(""))
                                         && condition.path("status").asString("").equals("True"));
+    }
+
+    /** Whether a finished Job's {@code ttlSecondsAfterFinished} has passed. */
+    static boolean isExpiredJob(JsonNode job, Instant now) {
+        JsonNode ttl = job.at("/spec/ttlSecondsAfterFinished");
+        return ttl.isNumber()
+                && job.at("/status/conditions")
+                        .valueStream()
+                        .filter(one -> one.path("type").asString("").matches("Complete|Failed"))
+                        .filter(one -> one.path("status").asString("").equals("True"))
+                        .map(one -> one.path("lastTransitionTime"))
+                        .filter(JsonNode::isString)
+                        .anyMatch(
+                                end ->
+                                        Instant.parse(end.asString())
+                                                .plusSeconds(ttl.asLong())
+                                                .isBefore(now));
     }
 
     /** The status of a finished Job, without the pods that no longer exist. */
@@ -224,6 +242,12 @@ final class Manifests {
                             : "it had not finished, and starts again";
             case "secrets" -> isAccountToken(step.object()) ? "with a new token" : "";
             case "pods" -> "it starts again";
+            case "persistentvolumes" -> {
+                String claim = VolumeData.claimOf(step.object());
+                yield claim.isEmpty()
+                        ? step.note()
+                        : ("for the claim " + claim + " " + step.note()).strip();
+            }
             default -> step.note();
         };
     }

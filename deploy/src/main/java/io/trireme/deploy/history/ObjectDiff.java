@@ -20,6 +20,9 @@ final class ObjectDiff {
     /** Tools keep copies of a whole Secret in annotations, as {@code kubectl apply} does. */
     private static final Pattern COPY = Pattern.compile("\\b(data|stringData)[\\\\\"']*\\s*:");
 
+    /** Some compress their copy, such as {@code objectset.rio.cattle.io/applied} of k3s. */
+    private static final Pattern COPY_KEY = Pattern.compile("applied|original");
+
     private ObjectDiff() {}
 
     static String of(JsonNode before, JsonNode after, boolean hideSecretValues) {
@@ -78,7 +81,9 @@ final class ObjectDiff {
         for (String field : List.of("/data", "/metadata/annotations")) {
             for (var entry : secret.at(field).properties()) {
                 JsonNode counterpart = other.at(field).path(entry.getKey());
-                if (field.equals("/data") || COPY.matcher(entry.getValue().asString("")).find()) {
+                if (field.equals("/data")
+                        || COPY_KEY.matcher(entry.getKey()).find()
+                        || COPY.matcher(entry.getValue().asString("")).find()) {
                     boolean changed =
                             !counterpart.isMissingNode() && !counterpart.equals(entry.getValue());
                     copy.withObject(field)

@@ -12,6 +12,7 @@ import java.util.Set;
  * The facts about an archived object that decide whether it comes back.
  *
  * @param volume of a claim; otherwise empty
+ * @param claim the namespace and name of a volume's claim; otherwise empty
  * @param selects whether it is a Service with a selector
  * @param reasonLeft why it does not come back with a namespace or an owner, by its own content
  */
@@ -20,6 +21,7 @@ record PastObject(
         String uid,
         List<Owner> owners,
         String volume,
+        String claim,
         boolean selects,
         Optional<String> reasonLeft,
         int sizeBytes) {
@@ -49,6 +51,7 @@ record PastObject(
                                                 one.path("kind").asString("")))
                         .toList(),
                 id.is("persistentvolumeclaims") ? object.at("/spec/volumeName").asString("") : "",
+                id.is("persistentvolumes") ? VolumeData.claimOf(object) : "",
                 id.is("services") && !object.at("/spec/selector").isEmpty(),
                 findReasonLeft(id, object),
                 sizeBytes);
@@ -70,6 +73,9 @@ record PastObject(
                 || id.is("leases.coordination.k8s.io")
                 || (id.is("configmaps") && id.name().equals("kube-root-ca.crt"))) {
             return Optional.of(BY_CONTROLLERS);
+        }
+        if (id.is("certificatesigningrequests.certificates.k8s.io")) {
+            return Optional.of("they would be requests in your name");
         }
         if (id.is("pods") && object.at("/status/phase").asString("").matches("Succeeded|Failed")) {
             return Optional.of("they had finished");

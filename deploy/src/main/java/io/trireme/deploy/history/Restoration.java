@@ -9,6 +9,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -40,7 +41,11 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
         EXISTS("exists"),
         LOST("lost"),
         /** A volume whose claim was created again with another volume. */
-        REPLACED("replaced");
+        REPLACED("replaced"),
+        /** A volume that has been given to another claim. */
+        TAKEN("taken"),
+        /** A finished Job that its controller would delete at once. */
+        EXPIRED("expired");
 
         private final String word;
 
@@ -53,11 +58,11 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
         }
 
         boolean leavesData() {
-            return this == LOST || this == REPLACED;
+            return this == LOST || this == REPLACED || this == TAKEN;
         }
 
         boolean writes() {
-            return this != EXISTS && this != LOST && this != REPLACED;
+            return this != EXISTS && this != EXPIRED && !leavesData();
         }
     }
 
@@ -80,7 +85,9 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
             }
         }
         if (live.isMissingNode()) {
-            return Need.CREATE;
+            return step.is("jobs.batch") && Manifests.isExpiredJob(step.object(), Instant.now())
+                    ? Need.EXPIRED
+                    : Need.CREATE;
         }
         if (step.is("serviceaccounts")
                 && step.name().equals("default")
@@ -118,10 +125,11 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
                     : Optional.of(Need.REPLACED).filter(_ -> replaced);
         }
         JsonNode bound = live.at("/spec/claimRef");
+        if (bound.has("name") && !VolumeData.claimOf(live).equals(namespace + "/" + name)) {
+            return Optional.of(Need.TAKEN).filter(_ -> !name.isEmpty());
+        }
         boolean released =
                 bound.has("uid")
-                        && bound.path("namespace").asString("").equals(namespace)
-                        && bound.path("name").asString("").equals(name)
                         && (!bound.path("uid").equals(claim.at("/metadata/uid"))
                                 || claim.path("metadata").has("deletionTimestamp"));
         if (!released) {
@@ -148,7 +156,7 @@ record Restoration(HistoryClient api, UndeletePlan.Step step, Consumer<String> r
             }
             case FILL ->
                     api.patch(step.path(), state.live(), Manifests.accountSettings(step.object()));
-            case FINISH, WAIT, EXISTS, LOST, REPLACED -> state.live();
+            case FINISH, WAIT, EXISTS, LOST, REPLACED, TAKEN, EXPIRED -> state.live();
         };
     }
 

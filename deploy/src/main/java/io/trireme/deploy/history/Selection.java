@@ -103,7 +103,7 @@ record Selection(List<PastObject> restored, Map<PastObject, String> left) {
                 left.put(member, reason.get());
             } else {
                 restored.add(member);
-                rules.find("persistentvolumes", "", member.volume()).ifPresent(restored::add);
+                rules.findVolume(member).ifPresent(restored::add);
             }
         }
         return new Selection(
@@ -130,6 +130,13 @@ record Selection(List<PastObject> restored, Map<PastObject, String> left) {
         Optional<PastObject> find(String resource, String namespace, String name) {
             return Optional.ofNullable(
                     byId.get(new ObjectId(new GroupResource("", resource), namespace, name)));
+        }
+
+        /** Anybody can name any volume in a claim, so the volume must name the claim too. */
+        Optional<PastObject> findVolume(PastObject claim) {
+            String name = claim.id().namespace() + "/" + claim.id().name();
+            return find("persistentvolumes", "", claim.volume())
+                    .filter(volume -> volume.claim().equals(name));
         }
 
         Optional<String> findReasonLeft(PastObject object) {

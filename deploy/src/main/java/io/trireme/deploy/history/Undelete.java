@@ -120,7 +120,12 @@ public final class Undelete {
             case REBIND -> "it outlived its claim";
             case FILL -> "it exists without its settings";
             case WAIT -> "it is created once its deletion has ended";
-            case EXISTS -> "left as it is";
+            case EXISTS ->
+                    step.is("namespaces")
+                            ? "its present users get all that is created in it"
+                            : "left as it is";
+            case TAKEN -> "another claim has it now, so the former one stays Pending";
+            case EXPIRED -> "its ttlSecondsAfterFinished has passed";
             case LOST -> step.dataLost() ? step.note() : "its provisioner is deleting the data";
             case REPLACED ->
                     "its claim was created again; delete that claim first to get this volume";

@@ -32,7 +32,6 @@ record UndeletePlanner(
         ChangeHistory history, Kinds kinds, Permissions permissions, ObjectReader live) {
     private static final int OBJECTS_MAX = 100_000;
     private static final int PAGE_BYTES = 8 << 20;
-    private static final String FORBIDDEN = "you may not read their history";
 
     /**
      * @param atMost selects the last deletion that began at or before this revision
@@ -56,13 +55,21 @@ record UndeletePlanner(
                             + " selects that deletion.");
         }
         var left = new LinkedHashMap<>(selection.left());
+        left.keySet().removeIf(object -> !permissions.mayList(object.id()));
         var allowed = new ArrayList<PastObject>();
+        var withheld = new TreeSet<String>();
         for (PastObject object : selection.restored()) {
             if (object.id().equals(target) || permissions.mayList(object.id())) {
                 allowed.add(object);
             } else {
-                left.put(object, FORBIDDEN);
+                withheld.add(object.id().resource().toString());
             }
+        }
+        if (!withheld.isEmpty()) {
+            notes.add(
+                    "Left out, because you may not list their history: "
+                            + String.join(", ", withheld)
+                            + ".");
         }
         return new UndeletePlan(
                 target.toString(),
@@ -72,7 +79,7 @@ record UndeletePlanner(
                 steps(page(allowed, from), deletion.before()),
                 allowed.size(),
                 counted(left),
-                !left.containsValue(FORBIDDEN));
+                withheld.isEmpty());
     }
 
     private Selection select(ObjectId target, Deletion deletion, List<String> notes)

@@ -32,6 +32,16 @@ record VolumeData(boolean lost, String note) {
                 && volume.at("/spec/persistentVolumeReclaimPolicy").asString("").equals("Delete");
     }
 
+    /** Returns {@code NAMESPACE/NAME} of the claim that has or reserves the volume, or empty. */
+    static String claimOf(JsonNode volume) {
+        JsonNode reference = volume.at("/spec/claimRef");
+        return reference.has("name")
+                ? reference.path("namespace").asString("")
+                        + "/"
+                        + reference.path("name").asString("")
+                : "";
+    }
+
     static VolumeData of(JsonNode volume, ObjectReader live) {
         String name = volume.at("/metadata/name").asString("");
         Optional<ObjectNode> present =

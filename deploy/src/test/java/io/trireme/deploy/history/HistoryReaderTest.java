@@ -50,7 +50,7 @@ final class HistoryReaderTest {
         history.put(
                 SECRET,
                 """
-                metadata: {annotations: {note: plain, kubectl.kubernetes.io/last-applied-configuration: '{"stringData":{"k":"sesame"}}'}}
+                metadata: {annotations: {note: plain, objectset.rio.cattle.io/applied: H4sIsesame, kubectl.kubernetes.io/last-applied-configuration: '{"stringData":{"k":"sesame"}}'}}
                 data: {k: c2VzYW1l}
                 """);
         history.delete(SECRET);

@@ -76,7 +76,9 @@ final class UndeletePlannerTest {
         history.put("core/pods/shop/done", "{status: {phase: Succeeded}}");
         history.put("core/persistentvolumeclaims/shop/data", "{spec: {volumeName: volume}}");
         history.put("core/persistentvolumeclaims/shop/scratch", ownedBy("v1", "Pod", "db-0", true));
-        history.put("core/persistentvolumes/volume", "{}");
+        history.put(
+                "core/persistentvolumes/volume",
+                "{spec: {claimRef: {namespace: shop, name: data}}}");
         history.put("core/persistentvolumes/unrelated", "{}");
         history.put("core/services/shop/web", "{spec: {selector: {a: b}}}");
         history.put("core/endpoints/shop/web", "{}");
@@ -123,6 +125,7 @@ final class UndeletePlannerTest {
     void contentsThatTheCallerMayNotListAreWithheld() throws IOException {
         history.put(SHOP, "{}");
         history.put("core/secrets/shop/key", "{}");
+        history.put("core/secrets/shop/going", MARKED);
         history.delete(SHOP);
         authorizer =
                 request -> !(request.resource().equals("secrets") && request.verb().equals("list"));
@@ -131,6 +134,25 @@ final class UndeletePlannerTest {
 
         assertEquals(List.of("shop"), names(plan));
         assertFalse(plan.complete());
+        assertEquals(List.of(), plan.left());
+        assertEquals(
+                List.of("Left out, because you may not list their history: secrets."),
+                plan.notes());
+    }
+
+    @Test
+    void namespaceBringsNeitherAnotherClaimsVolumeNorACertificateRequest() throws IOException {
+        history.put(SHOP, "{}");
+        history.put("core/persistentvolumeclaims/shop/data", "{spec: {volumeName: volume}}");
+        history.put(
+                "core/persistentvolumes/volume",
+                "{spec: {claimRef: {namespace: bank, name: data}}}");
+        history.put(
+                "certificates.k8s.io/certificatesigningrequests/request",
+                ownedBy("v1", "Namespace", "shop", false));
+        history.delete(SHOP);
+
+        assertEquals(List.of("shop", "data"), names(plan(SHOP, 0)));
     }
 
     @Test

@@ -70,25 +70,18 @@ final class UndeleteTest {
         public void close() {}
     }
 
-    /** Undeletes one object of each resource, which is also its name. */
+    /** An object whose resource is also its name. */
+    private static UndeletePlan.Step step(String name, String yaml) {
+        var object = (ObjectNode) FakeHistory.tree(yaml);
+        object.withObject("/metadata").put("name", name).put("uid", name);
+        return new UndeletePlan.Step(name, "", name, "/r/" + name, object, Map.of(), false, "");
+    }
+
     private void undelete(String... resources) throws IOException, InterruptedException {
-        var steps =
-                Stream.of(resources)
-                        .map(
-                                name ->
-                                        new UndeletePlan.Step(
-                                                name,
-                                                "",
-                                                name,
-                                                "/r/" + name,
-                                                (ObjectNode)
-                                                        FakeHistory.tree(
-                                                                "{metadata: {name: %1$s, uid: %1$s}}"
-                                                                        .formatted(name)),
-                                                Map.of(),
-                                                false,
-                                                ""))
-                        .toList();
+        undelete(Stream.of(resources).map(name -> step(name, "{}")).toList());
+    }
+
+    private void undelete(List<UndeletePlan.Step> steps) throws IOException, InterruptedException {
         var plan =
                 new UndeletePlan(
                         "target",
@@ -146,5 +139,35 @@ final class UndeleteTest {
                 IOException.class, () -> undelete("persistentvolumeclaims", "statefulsets.apps"));
 
         assertEquals(Set.of(), stored.keySet());
+    }
+
+    @Test
+    void volumeThatAnotherClaimHasNowIsLeftAndFailsTheRun() {
+        String volume = "{spec: {claimRef: {namespace: %s, name: data, uid: u}}}";
+        stored.put("/r/persistentvolumes", FakeHistory.tree(volume.formatted("bank")));
+        var steps =
+                List.of(
+                        step("persistentvolumes", volume.formatted("shop")),
+                        step("persistentvolumeclaims", "{}"));
+
+        var failed = assertThrows(IOException.class, () -> undelete(steps));
+
+        assertEquals("the data of a volume is not back", failed.getMessage());
+        assertTrue(out.toString().contains("taken     persistentvolumes"), out::toString);
+    }
+
+    @Test
+    void finishedJobComesBackOnlyWithinItsTimeToLive() throws Exception {
+        String job =
+                """
+                spec: {ttlSecondsAfterFinished: 60}
+                status: {conditions: [{type: Complete, status: 'True', lastTransitionTime: '%s'}]}
+                """;
+
+        undelete(List.of(step("secrets", "{}"), step("jobs.batch", job.formatted(Instant.EPOCH))));
+        assertEquals(Set.of("/r/secrets"), stored.keySet());
+
+        undelete(List.of(step("jobs.batch", job.formatted("2999-01-01T00:00:00Z"))));
+        assertEquals(Set.of("/r/secrets", "/r/jobs.batch"), stored.keySet());
     }
 }
