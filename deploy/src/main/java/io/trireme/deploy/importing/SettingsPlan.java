@@ -168,7 +168,9 @@ final class SettingsPlan {
     private List<String> agentArguments(String domain) {
         var arguments = new ArrayList<String>();
         var disabled = new ArrayList<String>();
-        if (facts.hasNetworkPlugin) {
+        // k3s' flannel ends with k3s, and plugins such as Multus or Istio's only add to it.
+        boolean hadOwnNetwork = k3s && !"none".equals(facts.flags.get("flannel-backend"));
+        if (facts.hasNetworkPlugin && !hadOwnNetwork) {
             disabled.add("network");
         }
         if (facts.hasKubeProxy) {

@@ -77,6 +77,25 @@ final class SettingsPlanTest {
     }
 
     @Test
+    void pluginOnTopOfK3sFlannelIsNoPodNetwork() {
+        observe(
+                "apps",
+                "daemonsets",
+                "spec: {template: {spec: {volumes: [{hostPath: {path: /etc/cni/net.d}}]}}}");
+        var range = Map.of("service-cidr", "10.43.0.0/16");
+        assertEquals(List.of(), SettingsPlan.plan(facts, true, List.of(), range).agentArguments());
+
+        observe(
+                "",
+                "nodes",
+                """
+                metadata: {annotations: {k3s.io/node-args: '["server","--flannel-backend","none"]'}}""");
+        assertEquals(
+                List.of("--disable=network"),
+                SettingsPlan.plan(facts, true, List.of(), range).agentArguments());
+    }
+
+    @Test
     void unknownServiceRangeMustBeGiven() {
         var unknown =
                 assertThrows(
