@@ -97,7 +97,7 @@ final class ImportIT {
                 "minions/one",
                 "Node",
                 "name: one, finalizers: [wrangler.cattle.io/node, example.com/keep]",
-                "spec: {podCIDRs: [10.42.0.0/24]}");
+                "spec: {podCIDRs: [10.42.0.0/24]}\nstatus: {nodeInfo: {kubeletVersion: v1.36.9+k3s1}}");
         put("events/default/one.1", "Event", "name: one.1, namespace: default", "reason: Started");
         put(
                 "configmaps/kube-system/kube-root-ca.crt",
@@ -384,6 +384,23 @@ final class ImportIT {
             command.assertSaid(78, "already exists", arguments(k3s.url, "--allow-loss"));
         } finally {
             keys.forEach(k3s::delete);
+        }
+    }
+
+    @Test
+    void laterKubernetesNeedsConsent() throws IOException {
+        put(
+                "minions/two",
+                "Node",
+                "name: two",
+                "status: {nodeInfo: {kubeletVersion: v1.99.0+k3s1}}");
+        try {
+            assertRejected("--allow-loss", k3s.url);
+            assertTrue(
+                    command.out.toString().contains("nodes run v1.99.0+k3s1"),
+                    command.out::toString);
+        } finally {
+            k3s.delete("/registry/minions/two");
         }
     }
 

@@ -1,9 +1,11 @@
 package io.trireme.deploy.importing;
 
+import io.trireme.api.kinds.Fields;
 import io.trireme.apiserver.registry.cache.StorageKeys;
 import io.trireme.apiserver.registry.object.SharedLease;
 import io.trireme.apiserver.registry.object.Trees;
 import io.trireme.apiserver.registry.service.ServiceClaims;
+import io.trireme.apiserver.routes.VersionDocument;
 import io.trireme.deploy.encryption.ImportCodec;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyValue;
@@ -18,11 +20,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /** The conversion of etcd's entries into the store's, one at a time, and its tallies. */
 final class Conversion {
     private static final long EVENT_TTL_SECONDS = Duration.ofHours(1).toSeconds();
+    private static final Pattern RELEASE = Pattern.compile("v1\\.(\\d{1,4})");
 
     final ClusterFacts facts = new ClusterFacts();
     final SortedMap<String, Long> objects = new TreeMap<>();
@@ -68,7 +72,10 @@ final class Conversion {
         }
         LeaseId lease = LeaseId.NONE;
         switch (object.type()) {
-            case "nodes" -> OldControlPlane.releaseNode(object);
+            case "nodes" -> {
+                OldControlPlane.releaseNode(object);
+                checkRelease(object, entry.key().toUtf8());
+            }
             case "events" -> lease = new LeaseId(1 + events++ / SharedLease.OBJECTS_MAX);
             case "services" ->
                     ServiceClaims.of(object.tree())
@@ -81,6 +88,22 @@ final class Conversion {
         Bytes key = StorageKeys.key(object.resource(), object.namespace(), object.name());
         put(entry, key, codec.encrypt(key, Bytes.wrap(Trees.stored(object.tree()))), lease);
         objects.merge(object.type(), 1L, Long::sum);
+    }
+
+    /** Protobuf skips unknown fields unseen. No kubelet is newer than its API servers. */
+    private void checkRelease(ImportedObject node, String key) {
+        String release = Fields.text(node.tree(), "status", "nodeInfo", "kubeletVersion");
+        if (minor(release) > minor(VersionDocument.GIT_VERSION)) {
+            lost.add(
+                    "fields that Kubernetes added after %s, in any object; these nodes run %s"
+                            .formatted(VersionDocument.GIT_VERSION, release),
+                    key);
+        }
+    }
+
+    private static int minor(String release) {
+        var found = RELEASE.matcher(release);
+        return found.lookingAt() ? Integer.parseInt(found.group(1)) : 0;
     }
 
     /** Keeps the revisions, so that each object keeps its resourceVersion. */
