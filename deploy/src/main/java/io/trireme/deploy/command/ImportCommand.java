@@ -80,7 +80,7 @@ public final class ImportCommand implements Callable<Integer> {
             if (dryRun) {
                 say("Nothing was created (--dry-run).");
             } else {
-                converted.write(target.orElseThrow());
+                converted.writeTo(target.orElseThrow());
                 sayNextSteps(target.orElseThrow());
             }
         }

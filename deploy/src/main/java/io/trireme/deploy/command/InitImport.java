@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.importing.Import;
 import io.trireme.deploy.importing.ImportedSettings;
 import io.trireme.deploy.install.Init;
@@ -24,11 +25,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code init --import}: an import into a temporary backup, and {@code init --restore} from it. */
 final class InitImport {
-    /** A fixed place, so that a repeated {@code init} names the same backup and cleans up. */
+    /** A fixed place, so that the next run deletes what a killed one left. */
     private static final Path WORK = Path.of("/var/lib/trireme-import");
 
     /** The keys that an import detects. {@code init} applies the others itself. */
@@ -74,30 +76,38 @@ final class InitImport {
             PrivateFolder.delete(WORK);
         }
         PrivateFolder.make(WORK);
-        try {
-            Path files = WORK.resolve("files");
-            ImportedSettings found = convert(own, files, out);
-            var restore = Restore.read(files.resolve(Import.BACKUP), RecoveryKey.file(files));
-            return new Init(machine, with(own, found), Optional.of(restore)).run(tokenLifetime);
-        } finally {
-            PrivateFolder.delete(WORK);
-        }
-    }
-
-    private ImportedSettings convert(MachineSpec own, Path files, Consumer<String> out)
-            throws IOException {
         var settings = new TreeMap<>(own.settings());
         settings.keySet().retainAll(DETECTED);
         try (var work = new Import(WORK, InstantSource.system().instant())) {
             Import.Converted converted = options.read(work, source.orElseThrow(), settings, out);
             options.requireComplete(converted);
-            converted.write(files);
-            return converted.report().settings();
+            Path files = converted.write();
+            var restore = Restore.read(files.resolve(Import.BACKUP), RecoveryKey.file(files));
+            ImportedSettings found = converted.report().settings();
+            String option = sourceOption(source.orElseThrow(), converted.report().revision());
+            var init = new Init(machine, with(own, found), Optional.of(restore), option);
+            return with(init.run(tokenLifetime), found);
+        } finally {
+            PrivateFolder.delete(WORK);
         }
     }
 
+    /** A repeated run imports nothing, so it must fail if the source has other data by then. */
+    static String sourceOption(String source, long revision) {
+        return " --import " + ShellText.quoted(source) + " # at revision " + revision;
+    }
+
+    /** Without these options, a node would run its own add-ons beside the imported ones. */
+    static Init.JoinCommands with(Init.JoinCommands join, ImportedSettings found) {
+        String options =
+                found.agentArguments().stream()
+                        .map(argument -> " " + ShellText.quoted("--agent-arg=" + argument))
+                        .collect(Collectors.joining());
+        return new Init.JoinCommands(join.server() + options, join.worker() + options);
+    }
+
     /** Adds the detected names, and the agent's options that the operator has not given. */
-    private static MachineSpec with(MachineSpec own, ImportedSettings found) {
+    static MachineSpec with(MachineSpec own, ImportedSettings found) {
         // --disable may be repeated, and then adds up.
         List<String> given =
                 own.agentArguments().stream()
@@ -106,7 +116,8 @@ final class InitImport {
                         .toList();
         Stream<String> added =
                 found.agentArguments().stream()
-                        .filter(argument -> own.agent() && !given.contains(optionName(argument)));
+                        .filter(argument -> own.agent() && !given.contains(optionName(argument)))
+                        .filter(argument -> !own.agentArguments().contains(argument));
         return new MachineSpec(
                 own.name(),
                 own.address(),

@@ -35,6 +35,9 @@ public final class Import implements AutoCloseable {
     /** The backup's name in the target directory. Its secrets and recovery key lie beside it. */
     public static final String BACKUP = "backup";
 
+    /** Holds the sorted runs and an unzipped snapshot, until the backup is written. */
+    private static final String SCRATCH = "scratch";
+
     private final Path work;
     private final Instant now;
 
@@ -71,11 +74,12 @@ public final class Import implements AutoCloseable {
         Source source = Source.of(request.source(), request.etcdClient());
         SharedSecrets secrets = pki.convert(work.resolve("pki"), now);
         var codec = new ImportCodec(request.providerConfig(), secrets.encryptionKeys().getLast());
-        var entries = new SortedEntries(work, SortedEntries.RUN_BYTES);
+        Path scratch = Files.createDirectory(work.resolve(SCRATCH));
+        var entries = new SortedEntries(scratch, SortedEntries.RUN_BYTES);
         var conversion = new Conversion(codec, entries::add);
         Source.Read read;
         try {
-            read = source.forEach(work, conversion::add);
+            read = source.forEach(scratch, conversion::add);
             entries.add(codec.keyring(read.revision()));
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -197,7 +201,13 @@ public final class Import implements AutoCloseable {
          *
          * @param target on the file system of the temporary files
          */
-        public void write(Path target) throws IOException {
+        public void writeTo(Path target) throws IOException {
+            Files.move(write(), target);
+            Durable.sync(target.toAbsolutePath().getParent());
+        }
+
+        /** Writes the backup, once, to a directory that is deleted with the temporary files. */
+        public Path write() throws IOException {
             Path result = work.resolve("result");
             PrivateFolder.make(result);
             Path backup = result.resolve(BACKUP);
@@ -208,8 +218,8 @@ public final class Import implements AutoCloseable {
             }
             Path key = Files.move(RecoveryKey.file(work.resolve("pki")), RecoveryKey.file(result));
             var _ = secrets.write(backup, RecoveryKey.read(key));
-            Files.move(result, target);
-            Durable.sync(target.toAbsolutePath().getParent());
+            PrivateFolder.delete(work.resolve(SCRATCH));
+            return result;
         }
     }
 

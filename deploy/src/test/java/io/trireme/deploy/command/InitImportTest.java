@@ -1,0 +1,55 @@
+package io.trireme.deploy.command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.trireme.deploy.importing.ImportedSettings;
+import io.trireme.deploy.install.Init;
+import io.trireme.deploy.install.MachineSpec;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.TreeMap;
+
+final class InitImportTest {
+    private static final ImportedSettings FOUND =
+            new ImportedSettings(
+                    new TreeMap<>(),
+                    List.of("--cluster-domain=a;b", "--disable=proxy,dns"),
+                    List.of("api.test"),
+                    List.of());
+
+    @Test
+    void joinCommandsLeaveTheWorkToTheImportedAddOns() {
+        String options = " '--agent-arg=--cluster-domain=a;b' --agent-arg=--disable=proxy,dns";
+        assertEquals(
+                new Init.JoinCommands("server" + options, "worker" + options),
+                InitImport.with(new Init.JoinCommands("server", "worker"), FOUND));
+    }
+
+    @Test
+    void operatorsOptionsWinAndTheRecordedOnesCanBeRepeated() {
+        var own =
+                new MachineSpec(
+                        "a",
+                        "192.0.2.1",
+                        true,
+                        true,
+                        List.of(),
+                        new TreeMap<>(),
+                        List.of("--cluster-domain=mine", "--disable=network"));
+
+        MachineSpec recorded = InitImport.with(own, FOUND);
+
+        assertEquals(
+                List.of("--cluster-domain=mine", "--disable=network", "--disable=proxy,dns"),
+                recorded.agentArguments());
+        assertEquals(recorded, InitImport.with(recorded, FOUND));
+    }
+
+    @Test
+    void laterSnapshotUnderTheSameNameIsNoRepetition() {
+        assertNotEquals(InitImport.sourceOption("a.db", 7), InitImport.sourceOption("a.db", 8));
+    }
+}
