@@ -1,6 +1,7 @@
 package io.trireme.deploy;
 
 import io.trireme.deploy.command.AgentCommand;
+import io.trireme.deploy.command.ArchiveCommand;
 import io.trireme.deploy.command.BalancerCommand;
 import io.trireme.deploy.command.CertificatesCommand;
 import io.trireme.deploy.command.ChaosCommand;
@@ -9,6 +10,7 @@ import io.trireme.deploy.command.ConsoleCommand;
 import io.trireme.deploy.command.DownCommand;
 import io.trireme.deploy.command.ExplainCommand;
 import io.trireme.deploy.command.HaproxyCommand;
+import io.trireme.deploy.command.HistoryCommand;
 import io.trireme.deploy.command.HollowNodesCommand;
 import io.trireme.deploy.command.ImageCommand;
 import io.trireme.deploy.command.ImportCommand;
@@ -27,6 +29,7 @@ import io.trireme.deploy.command.StoreCommand;
 import io.trireme.deploy.command.SupportBundleCommand;
 import io.trireme.deploy.command.TokenCommand;
 import io.trireme.deploy.command.TrainingLoadCommand;
+import io.trireme.deploy.command.UndeleteCommand;
 import io.trireme.deploy.command.UpCommand;
 import io.trireme.deploy.command.UpgradeCommand;
 import io.trireme.deploy.config.ConfigException;
@@ -57,6 +60,8 @@ import java.util.Arrays;
             StatusCommand.class,
             ConsoleCommand.class,
             ExplainCommand.class,
+            HistoryCommand.class,
+            UndeleteCommand.class,
             CheckCommand.class,
             ChaosCommand.class,
             DownCommand.class,
@@ -67,6 +72,7 @@ import java.util.Arrays;
             ImportCommand.class,
             UpgradeCommand.class,
             SecretsCommand.class,
+            ArchiveCommand.class,
             PkiCommand.class,
             CertificatesCommand.class,
             SetAddressCommand.class,

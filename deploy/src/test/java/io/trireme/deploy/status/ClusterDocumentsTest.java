@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.codec.Json;
+import io.trireme.deploy.archive.ArchiveStatus;
 import io.trireme.deploy.status.ElectedLeases.Elected;
 import io.trireme.deploy.status.ServerReport.Backups;
 import io.trireme.deploy.status.ServerReport.Certificates;
@@ -39,6 +40,7 @@ final class ClusterDocumentsTest {
                         new ClusterVersion(2),
                         new StoreSpace(usedBytes, 100, List.of()),
                         new NodeCounts(3, 2, 1, 1),
+                        Optional.empty(),
                         Optional.empty(),
                         member -> Optional.of("https://guessed-" + member.id()))
                 .toJson();
@@ -424,7 +426,64 @@ final class ClusterDocumentsTest {
         assertEquals(new NodeCounts(4, 2, 3, 1), NodeCounts.of(nodes.valueStream().toList()));
     }
 
+    @Test
+    void readyNodeThatCannotStartPodsIsNamedWithItsCauseAndNotCounted() {
+        var nodes =
+                Json.parse(
+                        """
+                [{"metadata":{"name":"a"},"status":{"conditions":[{"type":"Ready","status":"True"},
+                   {"type":"NetworkUnavailable","status":"False"},
+                   {"type":"SandboxUnavailable","status":"True","message":"no\\nbridge plugin"}]}},
+                 {"metadata":{"name":"b"},"status":{"conditions":[{"type":"Ready","status":"True"},
+                   {"type":"NetworkUnavailable","status":"True","message":"port 53 is in use"}]}}]
+                """
+                                .getBytes(UTF_8));
+
+        var counts = NodeCounts.of(nodes.valueStream().toList());
+
+        assertEquals(
+                List.of(
+                        "node a cannot start pods (SandboxUnavailable): no bridge plugin",
+                        "node b has a fault in its pod network, Services or DNS (NetworkUnavailable): port 53 is in use"),
+                counts.warnings());
+        assertEquals(2, counts.ready());
+        assertEquals(0, counts.realReady());
+    }
+
     /** What a reader of the OpenAPI document expects is there, and nothing else. */
+    @Test
+    void offSiteAgeIsTheUploadersAndItsProblemIsAWarning() {
+        var offSite =
+                new ArchiveStatus.OffSite(
+                        true,
+                        Optional.of(cluster.view().time().minusSeconds(90)),
+                        "AccessDenied",
+                        Optional.empty(),
+                        Optional.empty(),
+                        "",
+                        0);
+        var archive =
+                new ArchiveStatus(
+                        "",
+                        "",
+                        Optional.empty(),
+                        0,
+                        Optional.empty(),
+                        Optional.empty(),
+                        "",
+                        0,
+                        Optional.of(offSite));
+        cluster.server("s1").backups =
+                new Backups(true, false, Optional.empty(), Optional.of(archive));
+
+        List<String> notes = Availability.of(document()).notes();
+
+        assertTrue(notes.contains("newest off-site change: 90 s ago"), notes::toString);
+        assertTrue(
+                notes.contains("warning: the off-site upload of s1 is failing: AccessDenied"),
+                notes::toString);
+    }
+
     @Test
     void documentsAreAsDescribed() throws IOException {
         cluster.lease("s2", -30);

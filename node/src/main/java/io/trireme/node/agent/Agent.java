@@ -2,6 +2,7 @@ package io.trireme.node.agent;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -17,6 +18,7 @@ import io.trireme.node.dns.ClusterDns;
 import io.trireme.node.dns.ClusterDnsConfig;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
+import io.trireme.node.kubelet.image.ImageFetcher;
 import io.trireme.node.kubelet.logs.LogRotator;
 import io.trireme.node.kubelet.server.KubeletReports;
 import io.trireme.node.kubelet.server.KubeletServer;
@@ -27,12 +29,14 @@ import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
 import io.trireme.node.kubelet.wiring.Kubelet;
 import io.trireme.node.linux.KernelMonitor;
 import io.trireme.node.linux.SocketNamespace;
+import io.trireme.node.liveness.PeerLiveness;
 import io.trireme.node.loadbalancer.ServiceAnnouncer;
 import io.trireme.node.network.CniConfig;
 import io.trireme.node.network.NetworkGate;
 import io.trireme.node.network.PodNetwork;
 import io.trireme.node.network.PodNetworkConfig;
 import io.trireme.node.network.PodRangeGate;
+import io.trireme.node.offline.OfflineStart;
 import io.trireme.node.policy.PolicyEnforcer;
 import io.trireme.node.proxy.ServiceProxy;
 import io.trireme.node.task.Deadline;
@@ -53,9 +57,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -71,10 +78,14 @@ public final class Agent implements AutoCloseable {
     private final AgentConfig config;
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final List<HealthTracker> networkParts = new ArrayList<>();
+    private final List<Consumer<Set<String>>> suspectListeners = new ArrayList<>();
+    private Optional<ClusterDns> dnsServer = Optional.empty();
     private DataDirectory directory;
     private ClusterConnection cluster;
     private NodeContext node;
     private KernelMonitor kernel;
+    private OfflineStart offline;
+    private Optional<Supplier<List<Pod>>> kubeletPods = Optional.empty();
 
     private Agent(AgentConfig config) {
         this.config = config;
@@ -109,7 +120,14 @@ public final class Agent implements AutoCloseable {
             throws IOException, InterruptedException {
         directory = add(DataDirectory.open(config.dataDirectory()));
         cluster = add(ClusterConnection.open(config, directory, clock, random));
-        ApiClient client = cluster.client();
+        offline =
+                add(
+                        OfflineStart.open(
+                                directory.path("saved-state"),
+                                config.savedState(),
+                                config.nodeName(),
+                                cluster.client()));
+        ApiClient client = offline.client();
         var metrics = new MetricRegistry();
         var eventLoops =
                 new MultiThreadIoEventLoopGroup(
@@ -153,6 +171,7 @@ public final class Agent implements AutoCloseable {
             var proxy = add(ServiceProxy.open(node, config.proxyPorts()));
             proxy.watch(kernel);
             networkParts.add(proxy.health());
+            suspectListeners.add(proxy::avoidNodes);
             if (config.runs(AgentConfig.Part.LOAD_BALANCER)) {
                 add(ServiceAnnouncer.open(node, proxy::isForwarding)).watch(kernel);
             }
@@ -167,18 +186,30 @@ public final class Agent implements AutoCloseable {
                                     node));
             server.watch(kernel);
             networkParts.add(server.health());
+            suspectListeners.add(server::avoidNodes);
+            dnsServer = Optional.of(server);
+        }
+        if (config.runs(AgentConfig.Part.PEER_LIVENESS)) {
+            startPeerLiveness();
         }
         NetworkGate gate = startNetworkPolicy(clusterDns);
         if (config.runs(AgentConfig.Part.KUBELET)) {
             Path ipam = config.dataDirectory().resolve("ipam");
             startKubelet(clusterDns, PodRangeGate.open(gate, ipam, node));
         }
+        offline.follow(node.informers(), kubeletPods);
         log.atInfo()
                 .addKeyValue("node", config.nodeName())
                 .addKeyValue("address", config.nodeAddress().getHostAddress())
                 .addKeyValue("clusterDns", clusterDns.getHostAddress())
                 .addKeyValue("disabled", new TreeSet<>(config.disabled()))
                 .log("agent started");
+    }
+
+    private void startPeerLiveness() throws IOException {
+        Consumer<Set<String>> avoid = nodes -> suspectListeners.forEach(part -> part.accept(nodes));
+        var liveness = add(PeerLiveness.open(node, ClusterDns.PEER_PORT, avoid));
+        dnsServer.ifPresentOrElse(dns -> dns.onPeerDatagram(liveness::receive), liveness::listen);
     }
 
     private NetworkGate startNetworkPolicy(InetAddress clusterDns)
@@ -228,12 +259,24 @@ public final class Agent implements AutoCloseable {
                         () ->
                                 config.runs(AgentConfig.Part.NETWORK)
                                         && CniConfig.isOnlyNetwork(config.cniConfigDirectory()));
+        var peerTls = new PeerTls(directory, config.nodeName(), cluster.caPem());
+        var peerImages = new ImageFetcher(node.client(), runtime, peerTls);
         var kubelet =
-                add(Kubelet.open(kubeletConfig, settings.policy(), node, runtime, gate, network));
+                add(
+                        Kubelet.open(
+                                kubeletConfig,
+                                settings.policy(),
+                                node,
+                                runtime,
+                                gate,
+                                network,
+                                peerImages));
+        kubeletPods = Optional.of(kubelet::pods);
         add(LogRotator.open(runtime));
         add(
                 LocalVolumeDirectories.open(
                         config.localVolumesDirectory(),
+                        config.localVolumesRetention(),
                         kubeletConfig.rootDirectory().resolve("pods"),
                         node));
         var certificate = add(ServingCertificate.open(node, directory, cluster.servers()));

@@ -11,6 +11,7 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.retry.RestartingThread;
 import io.trireme.node.NodeContext;
+import io.trireme.node.RestoredVersion;
 import io.trireme.node.cri.ContainerRuntime;
 import io.trireme.node.kubelet.KubeletConfig;
 import io.trireme.node.kubelet.cgroup.PodCgroups;
@@ -19,6 +20,7 @@ import io.trireme.node.kubelet.device.DeviceManager;
 import io.trireme.node.kubelet.env.ContainerEnvironment;
 import io.trireme.node.kubelet.image.ImagePuller;
 import io.trireme.node.kubelet.image.NodeCredentials;
+import io.trireme.node.kubelet.image.PeerImages;
 import io.trireme.node.kubelet.plugin.PluginRegistry;
 import io.trireme.node.kubelet.pod.HugePages;
 import io.trireme.node.kubelet.pod.PodControl;
@@ -65,7 +67,8 @@ public final class PodWorkers implements AutoCloseable {
             NodeContext context,
             ContainerRuntime runtime,
             RuntimeMonitor monitor,
-            NodeView node) {
+            NodeView node,
+            Optional<PeerImages> peers) {
         this.pods =
                 context.informers()
                         .informer(
@@ -105,7 +108,8 @@ public final class PodWorkers implements AutoCloseable {
                         new ImagePuller(
                                 runtime,
                                 references,
-                                new NodeCredentials(root, config.cloud().credentialProviders())),
+                                new NodeCredentials(root, config.cloud().credentialProviders()),
+                                peers),
                         new Checks(runtime, context.eventLoops()),
                         new PodStatusWriter(context, pods),
                         node.network());
@@ -127,7 +131,12 @@ public final class PodWorkers implements AutoCloseable {
     }
 
     private Optional<List<Pod>> findListedPods() {
-        return pods.hasSynced() ? Optional.of(pods()) : Optional.empty();
+        return RestoredVersion.hasSyncedWithServer(pods) ? Optional.of(pods()) : Optional.empty();
+    }
+
+    /** Lets pods that wait for an image look for it again. */
+    public void imagesChanged() {
+        all().forEach(PodWorker::inputChanged);
     }
 
     private void devicesChanged() {
@@ -234,8 +243,10 @@ public final class PodWorkers implements AutoCloseable {
     /** Ends the pods that were deleted while the agent was down, and removes what they left. */
     private void sweepForever() throws InterruptedException {
         while (true) {
-            // Before its first list, the informer would make every pod look deleted.
-            boolean ready = pods.hasSynced() && parts.monitor().health().runtimeProblem().isEmpty();
+            // Before its first list from a server, the informer would make pods look deleted.
+            boolean ready =
+                    RestoredVersion.hasSyncedWithServer(pods)
+                            && parts.monitor().health().runtimeProblem().isEmpty();
             if (ready) {
                 endOrphans(uid -> !PodOrigin.isStatic(uid));
             }
