@@ -84,17 +84,15 @@ final class InitImport {
             Path files = converted.write();
             var restore = Restore.read(files.resolve(Import.BACKUP), RecoveryKey.file(files));
             ImportedSettings found = converted.report().settings();
-            String option = sourceOption(source.orElseThrow(), converted.report().revision());
-            var init = new Init(machine, with(own, found), Optional.of(restore), option);
+            var init =
+                    new Init(
+                            machine,
+                            with(own, found),
+                            Optional.of(restore.importedFrom(source.orElseThrow())));
             return with(init.run(tokenLifetime), found);
         } finally {
             PrivateFolder.delete(WORK);
         }
-    }
-
-    /** A repeated run imports nothing, so it must fail if the source has other data by then. */
-    static String sourceOption(String source, long revision) {
-        return " --import " + ShellText.quoted(source) + " # at revision " + revision;
     }
 
     /** Without these options, a node would run its own add-ons beside the imported ones. */

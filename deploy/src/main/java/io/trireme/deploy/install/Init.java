@@ -23,17 +23,8 @@ public final class Init {
     private final Machine machine;
     private final MachineSpec spec;
     private final Optional<Restore> restore;
-    private final String sourceOption;
 
     public Init(Machine machine, MachineSpec spec, Optional<Restore> restore) {
-        this(machine, spec, restore, restore.map(Restore::option).orElse(""));
-    }
-
-    /**
-     * @param sourceOption identifies the restored data; a repeated run must have the same
-     */
-    public Init(Machine machine, MachineSpec spec, Optional<Restore> restore, String sourceOption) {
-        this.sourceOption = sourceOption;
         this.restore = restore;
         this.machine = machine;
         this.spec = spec;
@@ -47,7 +38,9 @@ public final class Init {
      */
     public JoinCommands run(Optional<Duration> tokenLifetime)
             throws IOException, InterruptedException {
-        var record = new InstallRecord("init", spec.options() + sourceOption, "");
+        var record =
+                new InstallRecord(
+                        "init", spec.options() + restore.map(Restore::option).orElse(""), "");
         boolean _ = record.isNew(machine.files());
         IpRange subnet = MachineAddress.subnet(spec.ip());
         var settings =

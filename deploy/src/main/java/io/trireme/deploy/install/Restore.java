@@ -6,6 +6,7 @@ import io.trireme.deploy.cluster.RestoredCluster;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.encryption.BackupKeys;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.store.Revision;
@@ -26,10 +27,10 @@ public final class Restore {
 
     private final RestoredCluster.Source source;
     private final SealedSecrets secrets;
-    private final String origin;
+    private final String option;
 
-    private Restore(RestoredCluster.Source source, SealedSecrets secrets, String origin) {
-        this.origin = origin;
+    private Restore(RestoredCluster.Source source, SealedSecrets secrets, String option) {
+        this.option = option;
         this.source = source;
         this.secrets = secrets;
     }
@@ -56,18 +57,34 @@ public final class Restore {
         }
         var first = new Revision(summary.revision().value() + RestoredCluster.REVISION_BUMP);
         return new Restore(
-                new RestoredCluster.Source(backup, summary, first), secrets, backup.toString());
+                new RestoredCluster.Source(backup, summary, first),
+                secrets,
+                " --restore " + backup);
     }
 
     /** This restore, with the archive that its backup was assembled from. */
     public Restore from(ArchiveUrl archive) {
         return new Restore(
-                source, secrets, "'" + archive + "' --to-revision " + source.expected().revision());
+                source,
+                secrets,
+                " --restore '" + archive + "' --to-revision " + source.expected().revision());
+    }
+
+    /**
+     * This restore, with the etcd that its backup was imported from. A repeated {@code init}
+     * imports nothing, so the revision makes it fail if that etcd has other data by then.
+     */
+    public Restore importedFrom(String etcd) {
+        return new Restore(
+                source,
+                secrets,
+                " --import %s # at revision %s"
+                        .formatted(ShellText.quoted(etcd), source.expected().revision()));
     }
 
     /** The option that selects this backup. */
     String option() {
-        return " --restore " + origin;
+        return option;
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.trireme.deploy.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.trireme.deploy.importing.ImportedSettings;
 import io.trireme.deploy.install.Init;
@@ -46,10 +45,5 @@ final class InitImportTest {
                 List.of("--cluster-domain=mine", "--disable=network", "--disable=proxy,dns"),
                 recorded.agentArguments());
         assertEquals(recorded, InitImport.with(recorded, FOUND));
-    }
-
-    @Test
-    void laterSnapshotUnderTheSameNameIsNoRepetition() {
-        assertNotEquals(InitImport.sourceOption("a.db", 7), InitImport.sourceOption("a.db", 8));
     }
 }

@@ -80,5 +80,7 @@ final class RestoreTest {
         assertEquals(3, config.backups().retention());
         assertEquals(SharedSecrets.read(old), SharedSecrets.read(config.pkiDir()));
         assertTrue(MachineFiles.hasContent(config.dataDir()));
+        assertEquals(" --restore " + file, restore.option());
+        assertEquals(" --import 'my etcd.db' # at revision 1", restore.importedFrom("my etcd.db").option());
     }
 }
