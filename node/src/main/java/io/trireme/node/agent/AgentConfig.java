@@ -50,6 +50,7 @@ public record AgentConfig(
             KubeletSettings kubelet,
             Path cniConfigDirectory,
             Path localVolumesDirectory,
+            Duration localVolumesRetention,
             DnsSettings dns,
             ProxyPorts proxyPorts,
             Set<Part> disabled) {
@@ -61,6 +62,7 @@ public record AgentConfig(
                 kubelet,
                 cniConfigDirectory,
                 localVolumesDirectory,
+                localVolumesRetention,
                 dns,
                 proxyPorts,
                 disabled,
