@@ -81,6 +81,8 @@ final class RestoreTest {
         assertEquals(SharedSecrets.read(old), SharedSecrets.read(config.pkiDir()));
         assertTrue(MachineFiles.hasContent(config.dataDir()));
         assertEquals(" --restore " + file, restore.option());
-        assertEquals(" --import 'my etcd.db' # at revision 1", restore.importedFrom("my etcd.db").option());
+        assertEquals(
+                " --import 'my etcd.db' # at revision 1",
+                restore.importedFrom("my etcd.db").option());
     }
 }
