@@ -24,12 +24,14 @@ echo -1000 >/proc/self/oom_score_adj
 
 # Kills the processes of a cgroup and of those below it. Succeeds if there were any.
 kill_cgroup() {
-  local file pid found=1
+  local file pid pids found=1
   for file in "$1"/**/cgroup.procs; do
-    while read -r pid; do
+    # Read it all first. `read` seeks, and in a list that has changed it would find the tail of a pid.
+    mapfile -t pids <"$file" || continue
+    for pid in "${pids[@]}"; do
       found=0
       [ "$pid" = 0 ] || kill -KILL "$pid" # 0 is a process of another PID namespace
-    done <"$file"
+    done
   done
   if [ $found = 0 ] && [ -e "$1/cgroup.kill" ]; then echo 1 >"$1/cgroup.kill"; fi
   return $found
@@ -56,6 +58,8 @@ while :; do
   mapfile -t lines <deadlines
   valid='' survivors='' present=''
   for line in "${lines[@]:1}"; do
+    # Any other line, even an empty one, could stand for all processes of the machine.
+    [[ $line == [0-9]*' '*' kubepods'*[/-]pod?* ]] || continue
     cgroup=$hierarchy/${line##* }
     if [ -z "$stopping" ] && [ "${line%% *}" -gt "$now" ]; then
       valid=1

@@ -162,6 +162,59 @@ final class EnforcerTest {
         assertFalse(Files.exists(watchdog));
     }
 
+    /** The kernel writes the list anew for each read, so its offsets shift as processes end. */
+    @Test
+    void processThatEndsDuringTheKillDoesNotTurnAnotherPidIntoItsTail() throws Exception {
+        Path procs = addVictim(V1_POD);
+        Files.writeString(procs, "998\n100234\n");
+
+        assertEquals(
+                Set.of("998", "100234"),
+                recordKills("0 a-b kubepods/burstable/poda-b\n", procs, "100234"));
+    }
+
+    @Test
+    void lineThatNamesNoPodKillsNothing() throws Exception {
+        Path procs = addVictim(V1_POD);
+        Files.writeString(procs, "998\n");
+        Files.writeString(root.resolve("cgroup/memory/kubepods/cgroup.procs"), "999\n");
+
+        assertEquals(
+                Set.of("998"),
+                recordKills(
+                        "\n0 a-b \n0 a-b kubepods\n0 a-b kubepods/burstable/poda-b\n", procs, ""));
+    }
+
+    /**
+     * Runs one round of the script with a {@code kill} that signals nothing, and returns its pids.
+     *
+     * @param left the content of {@code procs} after the first kill
+     */
+    private Set<String> recordKills(String deadlines, Path procs, String left) throws Exception {
+        Path directory = Files.createDirectories(root.resolve("recorded"));
+        Files.writeString(directory.resolve("deadlines"), "\n" + deadlines);
+        Path script = directory.resolve("enforcer.sh");
+        try (var in = Enforcer.class.getResourceAsStream("enforcer.sh")) {
+            Files.copy(in, script);
+        }
+        new Commands()
+                .run(
+                        "bash",
+                        "-c",
+                        """
+                        cd "$0" && procs=$3 left=$4
+                        kill() { echo "$2" >>killed; echo "$left" >"$procs"; }
+                        printf() { exit 0; } # the first heartbeat
+                        . ./enforcer.sh "$1" "$2"
+                        """,
+                        directory.toString(),
+                        root.resolve("cgroup").toString(),
+                        root.resolve("cgroup/memory").toString(),
+                        procs.toString(),
+                        left);
+        return Set.copyOf(Files.readAllLines(directory.resolve("killed")));
+    }
+
     private static ConditionFactory eventually() {
         return await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(20))
