@@ -70,14 +70,29 @@ final class SuspectedNodeEndpointsTest {
             awaitReady("peers", "a", "x");
             assertTrue(cluster.server.stored(Pod.class).stream().allMatch(PodStates::ready));
 
-            Lease _ =
-                    cluster.client
-                            .resource(Lease.class)
-                            .patch(
-                                    new ObjectKey("kube-node-lease", "x"),
-                                    PatchType.MERGE,
-                                    Map.of("spec", Map.of("leaseDurationSeconds", 4_000)));
+            patchLease("x", Map.of("spec", Map.of("leaseDurationSeconds", 4_000)));
             awaitReady("web", "a", "x");
+        }
+    }
+
+    @Test
+    void controllersWriteToALeaseIsNoHeartbeat() throws InterruptedException {
+        cluster.server.add(node("y"));
+        cluster.server.add(nodeLease("y"));
+        addPod("web", "y");
+        try (var _ = cluster.openManager(ControllerManagerConfig.of("a", "PEM"))) {
+            awaitReady("web", "a", "x", "y");
+            report("a", "x", "y");
+            report("b", "x", "y");
+            awaitReady("web", "a");
+
+            var revoked = Map.of("annotations", Map.of("trireme.io/fence-revoked", "uid"));
+            patchLease("x", Map.of("metadata", revoked));
+            // The watch delivers this one later, so the first has been seen when it takes effect.
+            patchLease("y", Map.of("spec", Map.of("leaseDurationSeconds", 4_000)));
+
+            eventually(() -> assertTrue(readyInSlices("web").contains("y")));
+            assertEquals(List.of("a", "y"), readyInSlices("web"));
         }
     }
 
@@ -127,6 +142,13 @@ final class SuspectedNodeEndpointsTest {
                                 ObjectKey.clusterScoped(reporter),
                                 PatchType.MERGE,
                                 Map.of("metadata", Map.of("annotations", annotations)));
+    }
+
+    private void patchLease(String node, Map<String, Object> patch) throws InterruptedException {
+        Lease _ =
+                cluster.client
+                        .resource(Lease.class)
+                        .patch(new ObjectKey("kube-node-lease", node), PatchType.MERGE, patch);
     }
 
     private void awaitReady(String service, String... nodes) {

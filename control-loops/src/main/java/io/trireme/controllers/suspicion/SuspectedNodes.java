@@ -17,6 +17,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -61,7 +62,7 @@ public final class SuspectedNodes {
                 .addHandler(
                         Handlers.of(
                                 suspected::heartbeat,
-                                (_, lease) -> suspected.heartbeat(lease),
+                                suspected::leaseUpdated,
                                 suspected::leaseDeleted));
         return suspected;
     }
@@ -85,6 +86,13 @@ public final class SuspectedNodes {
             affected.addAll(state.namedBy(reporter));
         }
         apply(affected, now -> state.report(reporter, report, revision(node), now));
+    }
+
+    /** The controller that revokes a dead node's fenced pods writes the Lease's annotations. */
+    private void leaseUpdated(Lease before, Lease after) {
+        if (!Objects.equals(before.getSpec(), after.getSpec())) {
+            heartbeat(after);
+        }
     }
 
     private void heartbeat(Lease lease) {
