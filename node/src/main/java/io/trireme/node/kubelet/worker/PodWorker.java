@@ -60,6 +60,7 @@ final class PodWorker {
     private final PodActions actions;
     private final PodCleanup cleanup;
     private final StaleSandboxes stale;
+    private final OomKills oomKills;
     private final PodFence fence;
     private final AtomicBoolean inputChanged = new AtomicBoolean();
 
@@ -92,6 +93,7 @@ final class PodWorker {
         this.actions = new PodActions(parts, observer, tasks, wakeup);
         this.cleanup = new PodCleanup(parts);
         this.stale = new StaleSandboxes(parts, wakeup, this::terminate);
+        this.oomKills = new OomKills(() -> parts.cgroups().oomKills(desired));
         this.fence = new PodFence(parts.fence(), parts.context(), wakeup);
     }
 
@@ -211,7 +213,8 @@ final class PodWorker {
             wakeup.signalAfter(Duration.ofMillis(250));
             return false;
         }
-        RuntimePod runtime = stale.mark(pod, observer.observe()).withLostContainers(status);
+        RuntimePod runtime =
+                stale.mark(pod, oomKills.mark(observer.observe())).withLostContainers(status);
         if (RestoredVersion.isOn(pod)
                 && !gone
                 && !admitted
