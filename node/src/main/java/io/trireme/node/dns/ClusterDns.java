@@ -82,9 +82,8 @@ public final class ClusterDns implements AutoCloseable {
         this.directory = new ServiceDirectory(context.informers());
         this.forwarder = new Forwarder(new DnsClient(loop, UPSTREAM_TIMEOUT), metrics);
         var zone = new ZoneCache(config, directory, context.random());
-        this.responder =
-                new Responder(
-                        new Resolver(zone, forwarder), metrics, new QueryRates(System::nanoTime));
+        var rates = new QueryRates(config.address(), System::nanoTime);
+        this.responder = new Responder(new Resolver(zone, forwarder), metrics, rates);
         this.peers = new Peers(config, context, loop);
     }
 

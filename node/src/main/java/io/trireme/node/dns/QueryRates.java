@@ -16,17 +16,22 @@ final class QueryRates {
     /** A client beyond this many makes the one that has been quiet for longest start afresh. */
     static final int CLIENTS_MAX = 1024;
 
+    private final InetAddress server;
     private final LongSupplier nanoTime;
     private final LinkedHashMap<InetAddress, TokenBucket> buckets =
             new LinkedHashMap<>(16, 0.75f, true);
 
-    QueryRates(LongSupplier nanoTime) {
+    QueryRates(InetAddress server, LongSupplier nanoTime) {
+        this.server = server;
         this.nanoTime = nanoTime;
     }
 
-    /** Counts a query. A loopback address is the node's own, and has no limit. */
+    /**
+     * Counts a query. The node's own have no limit: pods on the host's network send from the same
+     * address as the agent's health check, and could make it fail.
+     */
     boolean tryAccept(InetAddress client) {
-        if (client.isLoopbackAddress()) {
+        if (client.isLoopbackAddress() || client.equals(server)) {
             return true;
         }
         long now = nanoTime.getAsLong();

@@ -56,7 +56,8 @@ final class LoopbackDns implements AutoCloseable {
         forwarder = new Forwarder(new DnsClient(loop, upstreamTimeout), metrics);
         var zone = new ZoneCache(config, directory, new Random(1));
         // The clock stands still, so a client's rate is a number of queries.
-        responder = new Responder(new Resolver(zone, forwarder), metrics, new QueryRates(() -> 0));
+        var rates = new QueryRates(config.address(), () -> 0);
+        responder = new Responder(new Resolver(zone, forwarder), metrics, rates);
         address = listen(loop, 20);
     }
 

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 
 final class QueryRatesTest {
     private long now;
-    private final QueryRates rates = new QueryRates(() -> now);
+    private final QueryRates rates = new QueryRates(InetAddress.ofLiteral("10.96.0.10"), () -> now);
 
     private long accepted(String client, int queries) {
         var address = InetAddress.ofLiteral(client);
@@ -39,7 +39,8 @@ final class QueryRatesTest {
     }
 
     @Test
-    void loopbackHasNoLimit() {
+    void nodeItselfHasNoLimit() {
+        assertEquals(10 * PER_SECOND_MAX, accepted("10.96.0.10", 10 * PER_SECOND_MAX));
         assertEquals(10 * PER_SECOND_MAX, accepted("127.0.0.1", 10 * PER_SECOND_MAX));
     }
 }
