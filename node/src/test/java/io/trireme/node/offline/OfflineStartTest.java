@@ -31,9 +31,9 @@ import io.trireme.client.informer.Informer;
 import io.trireme.client.informer.InformerOptions;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.client.testing.FakeApiServer;
-import io.trireme.node.kubelet.reference.FakeNode;
 import io.trireme.node.NodeContext;
 import io.trireme.node.RestoredVersion;
+import io.trireme.node.kubelet.reference.FakeNode;
 import io.trireme.node.kubelet.volume.LocalVolumeDirectories;
 
 import org.awaitility.core.ConditionFactory;
