@@ -25,6 +25,8 @@ public final class NodeLossSurvey implements NodeLossCheck, AutoCloseable {
     static final int NODES_PER_ROUND = 64;
 
     private static final Logger log = LoggerFactory.getLogger(NodeLossSurvey.class);
+    private static final String UNDER_WAY =
+            "the check of each node's loss, which is under way; ask again";
     private static final Duration PERIOD_MIN = Duration.ofSeconds(2);
     private static final Duration PERIOD_MAX = Duration.ofMinutes(5);
 
@@ -38,14 +40,16 @@ public final class NodeLossSurvey implements NodeLossCheck, AutoCloseable {
     private final ObjectReader objects;
     private final Duration periodMax;
 
-    private volatile Optional<String> need =
-            Optional.of("the check of each node's loss, which is under way; ask again");
+    private volatile Optional<String> need = Optional.of(UNDER_WAY);
 
     /** By {@link System#nanoTime}. */
     private volatile long nextRoundNanos = System.nanoTime();
 
     /** The next round begins at the first name that is not before this one. Owned by the round. */
     private String position = "";
+
+    /** The nodes that have passed since the last finding. Owned by the round. */
+    private long passed;
 
     // Guarded by this.
     private Optional<Thread> round = Optional.empty();
@@ -107,22 +111,27 @@ public final class NodeLossSurvey implements NodeLossCheck, AutoCloseable {
                                         .thenComparing(NodeLossSurvey::name))
                         .map(node -> ObjectCodec.fromTree(node, Node.class))
                         .filter(NodeStates::ready)
-                        .limit(NODES_PER_ROUND)
                         .toList();
-        for (Node node : nodes) {
+        for (Node node : nodes.subList(0, Math.min(nodes.size(), NODES_PER_ROUND))) {
             long before = System.nanoTime();
             position = node.getMetadata().getName();
             NodeLoss loss = explainer.explainWithoutVolumes(node);
             if (!loss.survives()) {
+                passed = 0;
                 return Optional.of(
                         "workloads that survive any node's loss. That of %1$s would %2$s; see `trireme explain node %1$s`"
                                 .formatted(loss.name(), loss.harm()));
             }
+            passed++;
             if (before - start > BURST.toNanos()) {
                 Thread.sleep(Duration.ofNanos(System.nanoTime() - before));
             }
         }
-        return Optional.empty();
+        // A round begins with the last node of the one before, so that node passes twice.
+        if (nodes.size() > NODES_PER_ROUND) {
+            passed--;
+        }
+        return passed >= nodes.size() ? Optional.empty() : Optional.of(UNDER_WAY);
     }
 
     private static String name(JsonNode node) {

@@ -179,11 +179,14 @@ final class NodeLossExplainerTest {
         }
         displaced.put("n190", List.of(pod("bare", Fate.STAYS, "no controller", false)));
         try (var survey = new NodeLossSurvey(explainer, objects, Duration.ZERO)) {
-            assertEquals(Optional.empty(), survey.findNeed(LIMIT));
+            assertTrue(survey.findNeed(LIMIT).orElseThrow().contains("under way"));
             assertEquals(NodeLossSurvey.NODES_PER_ROUND, evaluations.get());
 
             var patiently = Awaitility.await().atMost(LIMIT);
-            String need = patiently.until(() -> survey.findNeed(LIMIT), Optional::isPresent).get();
+            String need =
+                    patiently.until(
+                            () -> survey.findNeed(LIMIT).orElseThrow(),
+                            text -> !text.contains("under way"));
 
             assertTrue(need.endsWith("see `trireme explain node n190`"), need);
             displaced.clear();
