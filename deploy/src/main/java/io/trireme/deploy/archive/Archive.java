@@ -43,7 +43,7 @@ public final class Archive implements AutoCloseable {
     private final FullBackups fulls;
     private final Follower follower;
     private final ArchiveLoop following;
-    private final ArchiveLoop upkeep;
+    private final ArchiveLoop maintenance;
     private final Rehearsal rehearsal;
     private final Optional<Uploader> uploader;
 
@@ -66,12 +66,12 @@ public final class Archive implements AutoCloseable {
         this.fulls = new FullBackups(config, store, files, clock, free);
         this.follower = new Follower(store, files, fulls, clock, this::purgeFloor);
         this.following = new ArchiveLoop("archive", "archive is paused", SECOND, this::follow);
-        this.upkeep =
+        this.maintenance =
                 new ArchiveLoop(
-                        "archive-upkeep",
+                        "archive-maintenance",
                         "archive's full backup failed",
                         Duration.ofSeconds(10),
-                        this::keepUp);
+                        this::maintain);
         ArchiveSettings settings = config.backups().archive();
         Function<String, Rehearsal> rehearsals =
                 mark ->
@@ -110,7 +110,7 @@ public final class Archive implements AutoCloseable {
     Archive start() {
         if (config.backups().archive().isOn()) {
             following.start();
-            upkeep.start();
+            maintenance.start();
             uploader.ifPresent(Uploader::start);
         }
         return this;
@@ -137,7 +137,7 @@ public final class Archive implements AutoCloseable {
                         .orElse(0);
         return new ArchiveStatus(
                 offReason(),
-                following.problem().isEmpty() ? upkeep.problem() : following.problem(),
+                following.problem().isEmpty() ? maintenance.problem() : following.problem(),
                 starts.stream().findFirst(),
                 catalog.sizeBytes(),
                 starts.stream().skip(1).max(Comparator.naturalOrder()),
@@ -175,7 +175,7 @@ public final class Archive implements AutoCloseable {
                 Math.clamp(restNanos, BRIEF.toNanos(), Duration.ofMinutes(5).toNanos()));
     }
 
-    private Duration keepUp() throws IOException, InterruptedException {
+    private Duration maintain() throws IOException, InterruptedException {
         if (follower.isFollowing() && fulls.isDue()) {
             follower.takeFull();
         }
@@ -233,7 +233,7 @@ public final class Archive implements AutoCloseable {
     @Override
     public void close() {
         uploader.ifPresent(Uploader::close);
-        upkeep.close();
+        maintenance.close();
         following.close();
     }
 }

@@ -59,7 +59,7 @@ final class Uploader implements AutoCloseable {
     private final ArchiveLoop changes;
 
     /** Full backups, retention and rehearsals take long, and must not hold up the changes. */
-    private final ArchiveLoop upkeep;
+    private final ArchiveLoop maintenance;
 
     private final AtomicLong gaps = new AtomicLong();
     private volatile Optional<OffSite> offSite = Optional.empty();
@@ -71,7 +71,7 @@ final class Uploader implements AutoCloseable {
     private Instant listed = Instant.MIN;
     private Optional<ArchiveFile> secretsSent = Optional.empty();
 
-    // Of the upkeep's thread.
+    // Of the maintenance's thread.
     private Instant expired = Instant.MIN;
 
     Uploader(Parts parts, Rehearsal rehearsal) {
@@ -84,17 +84,17 @@ final class Uploader implements AutoCloseable {
                         "off-site upload failed",
                         Duration.ofSeconds(2),
                         this::upload);
-        this.upkeep =
+        this.maintenance =
                 new ArchiveLoop(
-                        "archive-upload-upkeep",
-                        "off-site upkeep failed",
+                        "archive-upload-maintenance",
+                        "off-site maintenance failed",
                         Duration.ofSeconds(10),
-                        this::keepUp);
+                        this::maintain);
     }
 
     void start() {
         changes.start();
-        upkeep.start();
+        maintenance.start();
     }
 
     long gaps() {
@@ -107,7 +107,7 @@ final class Uploader implements AutoCloseable {
                 leads,
                 leads ? newest : Optional.empty(),
                 leads
-                        ? Stream.of(changes.problem(), upkeep.problem())
+                        ? Stream.of(changes.problem(), maintenance.problem())
                                 .filter(text -> !text.isEmpty())
                                 .findFirst()
                                 .orElse("")
@@ -277,7 +277,7 @@ final class Uploader implements AutoCloseable {
         remote.upload(file, () -> Files.newInputStream(parts.files.path(file)));
     }
 
-    private Duration keepUp() throws IOException, InterruptedException {
+    private Duration maintain() throws IOException, InterruptedException {
         Optional<OffSite> held = offSite;
         long floor = held.isEmpty() ? 0 : parts.purgeFloor.get().value();
         Optional<Catalog.Chain> chain =
@@ -318,7 +318,7 @@ final class Uploader implements AutoCloseable {
 
     @Override
     public void close() {
-        upkeep.close();
+        maintenance.close();
         changes.close();
         offSite.ifPresent(OffSite::close);
     }

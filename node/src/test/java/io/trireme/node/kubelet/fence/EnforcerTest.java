@@ -162,7 +162,7 @@ final class EnforcerTest {
         assertFalse(Files.exists(watchdog));
     }
 
-    /** The kernel writes the list anew for each read, so its offsets shift as processes end. */
+    /** The kernel generates the list for each read, so its offsets shift as processes end. */
     @Test
     void processThatEndsDuringTheKillDoesNotTurnAnotherPidIntoItsTail() throws Exception {
         Path procs = addVictim(V1_POD);
