@@ -88,7 +88,12 @@ final class HelmUndeleteIT {
                                 assertEquals(
                                         "42 orders",
                                         namespace.exec(
-                                                POD, "wget", "-qO-", "-T2", "http://shop/orders")));
+                                                POD,
+                                                "timeout",
+                                                "5",
+                                                "wget",
+                                                "-qO-",
+                                                "http://shop/orders")));
     }
 
     private String helm(String... arguments) throws IOException, InterruptedException {
