@@ -41,6 +41,7 @@ final class LargeArchives {
     /** 10,000 objects of 1 KiB change 100 times each. The first query is the one that counts. */
     static double historySeconds(Path root) throws IOException {
         ServerConfig config = LocalCluster.forThisProcess(root, 1).configuration("server-1");
+        Files.createDirectories(config.dataDir());
         try (var store = new InMemoryStore();
                 var encryption = new Encryption(config, store);
                 var archive = Archive.start(config, store, encryption, InstantSource.system())) {
