@@ -19,6 +19,7 @@ import io.trireme.deploy.command.JoinCommand;
 import io.trireme.deploy.command.KubeconfigCommand;
 import io.trireme.deploy.command.LeaveCommand;
 import io.trireme.deploy.command.LogsCommand;
+import io.trireme.deploy.command.OperationCommand;
 import io.trireme.deploy.command.PkiCommand;
 import io.trireme.deploy.command.RelayCommand;
 import io.trireme.deploy.command.SecretsCommand;
@@ -71,6 +72,7 @@ import java.util.Arrays;
             StoreCommand.class,
             ImportCommand.class,
             UpgradeCommand.class,
+            OperationCommand.class,
             SecretsCommand.class,
             ArchiveCommand.class,
             PkiCommand.class,

@@ -26,7 +26,7 @@ final class ArchitectureTest {
                     .layer("commands")
                     .definedBy(packages("command|manual|training|balancer"))
                     .layer("installer")
-                    .definedBy("io.trireme.deploy.install..")
+                    .definedBy("io.trireme.deploy.install..", "io.trireme.deploy.host..")
                     .layer("local clusters")
                     .definedBy(packages("cluster|localnodes"))
                     .layer("wiring")
@@ -35,7 +35,8 @@ final class ArchitectureTest {
                     .definedBy(
                             packages(
                                     "address|archive|backup|certificates|check|console|encryption"),
-                            packages("history|images|importing|join|logging|loopback"),
+                            packages("history|images|importing|join|logging|loop|loopback"),
+                            packages("addons|operations|rotation|settings|upgrade"),
                             packages(
                                     "memory|monitoring|roles|scheduling|status|store|support|virtualip"))
                     .layer("configuration")

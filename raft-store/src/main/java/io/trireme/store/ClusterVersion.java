@@ -18,6 +18,9 @@ public record ClusterVersion(int value) implements Comparable<ClusterVersion> {
     /** Introduces the archive of changes. */
     public static final ClusterVersion ARCHIVE = new ClusterVersion(3);
 
+    /** Servers run rolling operations, and keep the cluster's settings and add-ons. */
+    public static final ClusterVersion OPERATIONS = new ClusterVersion(3);
+
     /** The lowest version that this build can run at. */
     public static final ClusterVersion OLDEST = INITIAL;
 

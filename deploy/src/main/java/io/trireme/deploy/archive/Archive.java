@@ -6,6 +6,7 @@ import io.trireme.deploy.config.ArchiveSettings;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.encryption.Encryption;
+import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.store.Bytes;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Consistency;
@@ -42,8 +43,8 @@ public final class Archive implements AutoCloseable {
     private final LocalArchive files;
     private final FullBackups fulls;
     private final Follower follower;
-    private final ArchiveLoop following;
-    private final ArchiveLoop maintenance;
+    private final RetryLoop following;
+    private final RetryLoop maintenance;
     private final Rehearsal rehearsal;
     private final Optional<Uploader> uploader;
 
@@ -65,9 +66,9 @@ public final class Archive implements AutoCloseable {
                         config.backups().archive().sizeBytesMax());
         this.fulls = new FullBackups(config, store, files, clock, free);
         this.follower = new Follower(store, files, fulls, clock, this::purgeFloor);
-        this.following = new ArchiveLoop("archive", "archive is paused", SECOND, this::follow);
+        this.following = new RetryLoop("archive", "archive is paused", SECOND, this::follow);
         this.maintenance =
-                new ArchiveLoop(
+                new RetryLoop(
                         "archive-maintenance",
                         "archive's full backup failed",
                         Duration.ofSeconds(10),

@@ -2,6 +2,7 @@ package io.trireme.deploy.archive;
 
 import io.trireme.deploy.config.ArchiveSettings;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
@@ -56,10 +57,10 @@ final class Uploader implements AutoCloseable {
     private final Parts parts;
     private final ArchiveSettings settings;
     private final Rehearsal rehearsal;
-    private final ArchiveLoop changes;
+    private final RetryLoop changes;
 
     /** Full backups, retention and rehearsals take long, and must not hold up the changes. */
-    private final ArchiveLoop maintenance;
+    private final RetryLoop maintenance;
 
     private final AtomicLong gaps = new AtomicLong();
     private volatile Optional<OffSite> offSite = Optional.empty();
@@ -79,13 +80,13 @@ final class Uploader implements AutoCloseable {
         this.settings = parts.config.backups().archive();
         this.rehearsal = rehearsal;
         this.changes =
-                new ArchiveLoop(
+                new RetryLoop(
                         "archive-upload",
                         "off-site upload failed",
                         Duration.ofSeconds(2),
                         this::upload);
         this.maintenance =
-                new ArchiveLoop(
+                new RetryLoop(
                         "archive-upload-maintenance",
                         "off-site maintenance failed",
                         Duration.ofSeconds(10),

@@ -23,14 +23,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -195,17 +193,7 @@ public final class ChaosRunCommand implements Callable<Integer> {
     }
 
     private void confirm() {
-        if (yes) {
-            return;
-        }
-        Console terminal =
-                Optional.ofNullable(System.console())
-                        .filter(Console::isTerminal)
-                        .orElseThrow(
-                                () -> usage("there is no terminal to confirm this on; pass --yes"));
-        String reply = terminal.readLine("This disrupts the cluster. Continue? [y/N] ");
-        if (reply == null
-                || !List.of("y", "yes").contains(reply.strip().toLowerCase(Locale.ROOT))) {
+        if (!yes && !Confirmation.ask(spec.commandLine(), "This disrupts the cluster. Continue?")) {
             throw new NotRunException("not confirmed; nothing was done");
         }
     }

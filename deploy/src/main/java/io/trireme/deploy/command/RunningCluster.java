@@ -1,9 +1,12 @@
 package io.trireme.deploy.command;
 
+import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.cluster.LocalStatus;
+import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.operations.JsonClient;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.ClusterPki.ClientFiles;
 import io.trireme.deploy.status.StatusReader;
@@ -13,8 +16,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -84,6 +89,33 @@ final class RunningCluster {
         }
         LocalCluster local = local();
         return LocalStatus.reader(local, tls(local.admin()), timeout);
+    }
+
+    /** A client of the administrator that tries every server, the ready ones first. */
+    JsonClient jsonClient() {
+        return new JsonClient(
+                () -> {
+                    List<URI> servers;
+                    try (var reader = statusReader(StatusReader.TIMEOUT)) {
+                        servers =
+                                reader.read().servers().stream()
+                                        .sorted(Comparator.comparing(server -> !server.ready()))
+                                        .map(server -> URI.create("https://" + server.apiAddress()))
+                                        .toList();
+                    }
+                    return HttpTransportConfig.of(
+                            servers, tls(ClusterPki.admin(AdminEndpoint.of(this).pkiDir())));
+                });
+    }
+
+    /** A command line for the same cluster, to be shown to the user. */
+    String hint(String arguments) {
+        if (configuration != null) {
+            return "trireme " + arguments + " --config " + configuration;
+        }
+        return serverFile().isPresent()
+                ? "trireme " + arguments
+                : CommandHint.of(arguments, options.place().folder());
     }
 
     private static SSLContext tls(ClientFiles admin) {

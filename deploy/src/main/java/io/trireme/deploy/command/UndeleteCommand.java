@@ -13,13 +13,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -108,20 +106,7 @@ public final class UndeleteCommand implements Callable<Integer> {
     }
 
     private void confirm() throws IOException {
-        if (yes) {
-            return;
-        }
-        String reply =
-                Optional.ofNullable(System.console())
-                        .filter(Console::isTerminal)
-                        .orElseThrow(
-                                () ->
-                                        new ParameterException(
-                                                spec.commandLine(),
-                                                "there is no terminal to confirm this on; pass --yes"))
-                        .readLine("Bring these back? [y/N] ");
-        if (reply == null
-                || !List.of("y", "yes").contains(reply.strip().toLowerCase(Locale.ROOT))) {
+        if (!yes && !Confirmation.ask(spec.commandLine(), "Bring these back?")) {
             throw new IOException("not confirmed; nothing was changed");
         }
     }

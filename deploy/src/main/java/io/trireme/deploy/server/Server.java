@@ -4,6 +4,7 @@ import io.trireme.api.TriremeRelease;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.schema.SchemaCatalog;
 import io.trireme.api.text.TextFiles;
+import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.http.HttpServerConfig;
@@ -206,19 +207,8 @@ public final class Server implements AutoCloseable {
                                         encryption::plaintextReason));
         var losses = new NodeLossExplainer(scheduler, resources.reader(), monitor::quorumWithout);
         monitor.checkNodeLossWith(parts.add(new NodeLossSurvey(losses, resources.reader())));
-        var ownRoutes =
-                new ExplainRoute(
-                        scheduler,
-                        losses,
-                        resources.reader(),
-                        resources.authorizer(),
-                        new ImageSourcesRoute(resources.reader())
-                                .before(
-                                        new SecretsRoutes(encryption)
-                                                .before(
-                                                        new ArchiveRoutes(archive)
-                                                                .before(status))));
         var system = new CompletableFuture<ApiClient>();
+        var admin = new CompletableFuture<ApiClient>();
         var joins =
                 new JoinRoutes(config, store.members(), resources.reader(), system::join, clock);
         var history =
@@ -227,7 +217,29 @@ public final class Server implements AutoCloseable {
                         resources.catalog(),
                         resources.reader(),
                         resources.authorizer());
-        var pool = new PoolRoute(config);
+        var operations =
+                new OperationWiring(
+                        new OperationWiring.Parts(
+                                config,
+                                store,
+                                encryption,
+                                resources,
+                                monitor,
+                                certificates,
+                                backups,
+                                admin::join,
+                                clock));
+        ApiHandler routes =
+                new ExplainRoute(
+                        scheduler, losses, resources.reader(), resources.authorizer(), status);
+        routes = new ArchiveRoutes(archive).before(routes);
+        routes = new SecretsRoutes(encryption).before(routes);
+        routes = new ImageSourcesRoute(resources.reader()).before(routes);
+        routes = history.before(routes);
+        routes = new PoolRoute(config).before(routes);
+        routes = monitoring.before(routes);
+        routes = joins.before(routes);
+        routes = operations.before(routes);
         // Before the API server, so that it closes after the clients have been sent away.
         var virtualIp = parts.add(ApiVirtualIp.open(config, random, metrics));
         var api =
@@ -245,20 +257,14 @@ public final class Server implements AutoCloseable {
                                         List.of(StoreReadiness.liveness(store)),
                                         ready,
                                         leadsLog,
-                                        new TreeMap<>(
-                                                Map.of(
-                                                        "trireme",
-                                                        joins.before(
-                                                                monitoring.before(
-                                                                        pool.before(
-                                                                                history.before(
-                                                                                        ownRoutes)))))),
+                                        new TreeMap<>(Map.of("trireme", routes)),
                                         metrics,
                                         sources,
                                         clock,
                                         random),
                                 new ConsolePage()::find));
         system.complete(client(api, "system:serviceaccount:kube-system:node-controller"));
+        admin.complete(new ApiClient(new LoopbackTransport(api.handler(), OperationWiring.USER)));
         log.atInfo()
                 .addKeyValue("server", config.name())
                 .addKeyValue("api", config.apiBind())
@@ -300,6 +306,7 @@ public final class Server implements AutoCloseable {
                                                 leadsLog,
                                                 resources::excludeEndpoints),
                                 () -> ResourceMetrics.start(metricsServer, api, store),
+                                () -> operations.start(leadsLog),
                                 // Last, so that it is the first to stop: others wait for its
                                 // leases.
                                 () ->

@@ -18,13 +18,14 @@ public record Availability(
         Optional<Integer> level,
         Optional<String> next,
         List<String> warnings,
-        Optional<JsonNode> offSite) {
+        Optional<JsonNode> offSite,
+        Optional<JsonNode> operation) {
     public Availability(
             Optional<Integer> failuresTolerated,
             Optional<Integer> level,
             Optional<String> next,
             List<String> warnings) {
-        this(failuresTolerated, level, next, warnings, Optional.empty());
+        this(failuresTolerated, level, next, warnings, Optional.empty(), Optional.empty());
     }
 
     static Availability unknown(List<String> warnings) {
@@ -40,7 +41,8 @@ public record Availability(
                         .map(JsonNode::asString),
                 cluster.path("warnings").valueStream().map(JsonNode::asString).toList(),
                 Optional.of(cluster.at("/backup/offSite"))
-                        .filter(copy -> copy.path("enabled").asBoolean(false)));
+                        .filter(copy -> copy.path("enabled").asBoolean(false)),
+                Optional.of(cluster.path("operation")).filter(JsonNode::isObject));
     }
 
     /** The lines below the tables. */
@@ -61,6 +63,12 @@ public record Availability(
                                                 + (age.isNumber()
                                                         ? Math.round(age.asDouble()) + " s ago"
                                                         : "none")));
+        operation
+                .filter(one -> one.path("active").asBoolean(false))
+                .ifPresent(
+                        one ->
+                                notes.add(
+                                        "operation in progress: " + one.path("text").asString("")));
         warnings.forEach(warning -> notes.add("warning: " + warning));
         return notes;
     }
@@ -70,6 +78,7 @@ public record Availability(
                 .put("level", level.orElse(null))
                 .put("nextLevelNeeds", next.orElse(null));
         offSite.ifPresent(copy -> document.set("offSite", copy));
+        operation.ifPresent(one -> document.set("operation", one));
         warnings.forEach(document.putArray("warnings")::add);
     }
 }

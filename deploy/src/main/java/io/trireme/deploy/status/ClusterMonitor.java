@@ -9,6 +9,8 @@ import io.trireme.store.ratis.RatisStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -39,6 +42,7 @@ public final class ClusterMonitor implements AutoCloseable {
     /** A change can wait this long behind a periodic document. */
     private static final Duration PEER_WAIT = Duration.ofMillis(100);
 
+    private static final Duration STOP_CHECK_WAIT = Duration.ofSeconds(1);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
     private final Parts parts;
@@ -99,6 +103,18 @@ public final class ClusterMonitor implements AutoCloseable {
      */
     public QuorumLoss quorumWithout(Set<String> hosts) {
         return QuorumLoss.of(observer.view(), hosts);
+    }
+
+    /** Polls the other servers, and says why an operation must not stop a server now. */
+    public Optional<String> findStopObstacle(String server) throws InterruptedException {
+        observer.refresh(STOP_CHECK_WAIT);
+        ClusterView view = observer.view();
+        return view.find(server).flatMap(found -> StopAdvice.findObstacle(found, view));
+    }
+
+    /** Has every document of the cluster extended. Call it before {@link #start}. */
+    public void extendDocuments(Consumer<ObjectNode> extension) {
+        observer.extendDocuments(extension);
     }
 
     ClusterObserver observer() {

@@ -1,11 +1,15 @@
 package io.trireme.deploy.status;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Whether a server can be stopped without an outage, and one sentence on why. Pure. */
 record StopAdvice(boolean safe, String reason) {
+    private static final Duration REPORT_AGE_MAX = Duration.ofSeconds(3);
+
     static StopAdvice of(ServerView server, ClusterView view) {
         if (!view.hasQuorum()) {
             return new StopAdvice(false, "The cluster has no quorum.");
@@ -48,6 +52,30 @@ record StopAdvice(boolean safe, String reason) {
                         ? "It leads nothing, and the others form a quorum."
                         : "Leadership of the %s would move to another server."
                                 .formatted(String.join(" and the ", roles)));
+    }
+
+    /**
+     * Why an operation must not stop a server now. A server that is unhealthy itself only needs the
+     * others to keep Raft's quorum: one bad change may have made several of them unready.
+     */
+    static Optional<String> findObstacle(ServerView server, ClusterView view) {
+        long current =
+                view.reachable()
+                        .filter(other -> !other.equals(server) && other.votes())
+                        .filter(
+                                other ->
+                                        other.age()
+                                                .filter(age -> age.compareTo(REPORT_AGE_MAX) <= 0)
+                                                .isPresent())
+                        .filter(other -> view.lag(other).orElse(0L) <= UpgradeCheck.LAG_MAX_ENTRIES)
+                        .count();
+        StopAdvice advice = of(server, view);
+        if (!advice.safe() && (view.isHealthy(server) || current < view.needed())) {
+            return Optional.of(advice.reason());
+        }
+        return current < view.needed()
+                ? Optional.of("The other servers have not confirmed a quorum without it.")
+                : Optional.empty();
     }
 
     private static String causesOfOthers(ServerView server, ClusterView view) {

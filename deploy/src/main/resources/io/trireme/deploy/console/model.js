@@ -43,6 +43,7 @@
  * @property {Server[]} servers
  * @property {Leader[]} leaders
  * @property {string[]} warnings
+ * @property {{ active: boolean, text: string } | null} [operation]
  * @property {{usedBytes: number | null, quotaBytes: number | null, full: boolean}} store
  * @property {{scheduled: boolean, last: string | null, server: string | null,
  *     offSite?: {enabled: boolean, last: string | null}}} backup

@@ -101,12 +101,16 @@ function announcement(snapshot) {
 function verdict(state, snapshot) {
     const cluster = health(snapshot);
     const lost = snapshot.stale || !snapshot.cluster.quorum.available;
+    const operation = snapshot.cluster.operation?.active
+        ? `${capitalized(snapshot.cluster.operation.text)}.`
+        : "";
     return h(
         `section.verdict.${cluster.tone}`,
         { id: "verdict", "aria-label": "Summary" },
         answer("health", "Is the cluster healthy?", cluster),
         answer("maintenance", "Can I take a server down now?", maintenance(snapshot)),
         lost && advice(state, snapshot),
+        operation !== "" && h("p.advice", { id: "operation" }, status("warning", operation)),
         !lost &&
             snapshot.cluster.warnings.map((text) =>
                 h("p.advice", {}, status("warning", `${capitalized(text)}.`)),

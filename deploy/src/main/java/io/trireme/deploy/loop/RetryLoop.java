@@ -1,4 +1,4 @@
-package io.trireme.deploy.archive;
+package io.trireme.deploy.loop;
 
 import io.trireme.store.StoreException;
 
@@ -11,13 +11,14 @@ import java.nio.file.FileSystemException;
 import java.time.Duration;
 
 /** A thread that repeats a step. A failure is logged once and kept for the status, never fatal. */
-final class ArchiveLoop implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(ArchiveLoop.class);
+public final class RetryLoop implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(RetryLoop.class);
 
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
 
-    interface Step {
+    /** The work that is repeated. */
+    public interface Step {
         /** Returns the pause before the next step. */
         Duration run() throws IOException, InterruptedException;
     }
@@ -34,7 +35,7 @@ final class ArchiveLoop implements AutoCloseable {
      * @param failure the log message for a failed step
      * @param retry the least pause after a failure
      */
-    ArchiveLoop(String name, String failure, Duration retry, Step step) {
+    public RetryLoop(String name, String failure, Duration retry, Step step) {
         // A platform thread, since compression computes for long without blocking.
         this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
         this.failure = failure;
@@ -42,17 +43,17 @@ final class ArchiveLoop implements AutoCloseable {
         this.step = step;
     }
 
-    void start() {
+    public void start() {
         thread.start();
     }
 
     /** Why the last step failed; empty if it did not. */
-    String problem() {
+    public String problem() {
         return problem;
     }
 
     /** Notes that a long step works. */
-    void succeeded() {
+    public void succeeded() {
         problem = "";
         busySinceNanos = System.nanoTime();
     }

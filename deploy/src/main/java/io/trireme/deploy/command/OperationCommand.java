@@ -1,0 +1,133 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.operations.OperationStatus;
+import io.trireme.deploy.operations.Operations.Control;
+import io.trireme.deploy.operations.OperationsClient;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Map;
+import java.util.Optional;
+
+/** Shows and controls the cluster's operation. */
+@Command(
+        name = "operation",
+        description =
+                "Shows, pauses, resumes or aborts an upgrade, a restart, a change of settings or a CA rotation.",
+        mixinStandardHelpOptions = true)
+public final class OperationCommand implements Runnable {
+    @Spec private CommandSpec spec;
+    @Mixin private RunningCluster cluster;
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(out());
+    }
+
+    @Command(
+            name = "status",
+            description = "Prints the plan and the state of the current or last operation.",
+            mixinStandardHelpOptions = true)
+    int status(@Mixin ReportFormat output) throws IOException, InterruptedException {
+        try (var json = cluster.jsonClient()) {
+            var client = new OperationsClient(json);
+            Optional<OperationStatus> status = OperationWatch.retry(() -> client.find(""));
+            if (output.isJson()) {
+                output.print(out(), Map.of("operation", status));
+            } else if (status.isEmpty()) {
+                out().println("No operation has run.");
+            } else {
+                OperationOptions.print(OperationWatch.retry(client::lastPlan), out());
+                out().println(
+                                "Started by %s at %s."
+                                        .formatted(status.get().user(), status.get().started()));
+                OperationWatch.printResult(status.get(), out());
+            }
+            out().flush();
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "watch",
+            description = {
+                "Shows the operation's progress until it ends.",
+                "Exits with 1 unless it finishes."
+            },
+            mixinStandardHelpOptions = true)
+    int watch() throws IOException, InterruptedException {
+        try (var json = cluster.jsonClient()) {
+            var client = new OperationsClient(json);
+            OperationStatus status =
+                    OperationWatch.retry(() -> client.find(""))
+                            .orElseThrow(() -> new IOException("no operation has run"));
+            return OperationWatch.exitCode(follow(client, status));
+        }
+    }
+
+    @Command(
+            name = "pause",
+            description = "Lets the running step end, and begins no other.",
+            mixinStandardHelpOptions = true)
+    int pause() throws IOException, InterruptedException {
+        try (var json = cluster.jsonClient()) {
+            var client = new OperationsClient(json);
+            OperationStatus status = OperationWatch.retry(() -> client.control(Control.PAUSE));
+            out().println("The " + status.describe());
+            out().println(
+                            "No further step begins until `%s`."
+                                    .formatted(cluster.hint("operation resume")));
+            out().flush();
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "resume",
+            description = "Continues a paused operation, and shows its progress.",
+            mixinStandardHelpOptions = true)
+    int resume() throws IOException, InterruptedException {
+        try (var json = cluster.jsonClient()) {
+            var client = new OperationsClient(json);
+            return OperationWatch.exitCode(
+                    follow(client, OperationWatch.retry(() -> client.control(Control.RESUME))));
+        }
+    }
+
+    @Command(
+            name = "abort",
+            description = "Undoes the steps that have begun, and shows the progress.",
+            mixinStandardHelpOptions = true)
+    int abort(
+            @Option(
+                            names = "--force",
+                            description =
+                                    "end the operation at once and undo nothing; machines may then differ, and a step that runs may still restart its server")
+                    boolean force)
+            throws IOException, InterruptedException {
+        try (var json = cluster.jsonClient()) {
+            var client = new OperationsClient(json);
+            Control control = force ? Control.ABANDON : Control.ABORT;
+            OperationStatus end =
+                    follow(client, OperationWatch.retry(() -> client.control(control)));
+            return end.progress().phase().active() ? 1 : 0;
+        }
+    }
+
+    private OperationStatus follow(OperationsClient client, OperationStatus status)
+            throws IOException, InterruptedException {
+        var plan = OperationWatch.retry(client::lastPlan);
+        return new OperationWatch(client, plan, out(), cluster)
+                .follow(status.id(), status.progress().index());
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+}

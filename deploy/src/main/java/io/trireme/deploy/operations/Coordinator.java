@@ -1,0 +1,76 @@
+package io.trireme.deploy.operations;
+
+import io.trireme.deploy.operations.OperationStore.Version;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The Raft leader's part: it skips machines that are off, and ends tasks that take too long. A new
+ * leader starts counting again, so no clocks are compared.
+ */
+final class Coordinator {
+    static final Duration CLAIM_TIMEOUT = Duration.ofMinutes(2);
+
+    private final Operations operations;
+    private List<Object> watched = List.of();
+    private long sinceNanos;
+
+    Coordinator(Operations operations) {
+        this.operations = operations;
+    }
+
+    /** Call it while this server is not the leader. */
+    void standBy() {
+        watched = List.of();
+    }
+
+    void step(long nanos) throws InterruptedException {
+        Version version = operations.readLocal();
+        if (version.operation().filter(Operation::active).isEmpty()) {
+            return;
+        }
+        Operation operation = version.operation().get();
+        Progress now = operation.progress();
+        boolean running = now.current().running();
+        Transitions state = operation.transitions();
+        if (!running && now.paused()) {
+            standBy();
+            return;
+        }
+        if (state.isSkipped(operations.cluster())) {
+            var _ = operations.update(version, state.skip());
+            return;
+        }
+        List<Object> position =
+                List.of(
+                        operation.header().id(),
+                        now.phase(),
+                        now.index(),
+                        now.current().failures(),
+                        running);
+        if (!position.equals(watched)
+                || (!running && operations.findObstacle(operation).isPresent())) {
+            watched = position;
+            sinceNanos = nanos;
+        }
+        Task task = state.findTask().orElseThrow();
+        Duration limit = running ? Duration.ofSeconds(task.timeoutSeconds()) : CLAIM_TIMEOUT;
+        if (nanos - sinceNanos > limit.toNanos()) {
+            String detail = now.current().detail();
+            String reason =
+                    running
+                            ? "not done after %d s%s"
+                                    .formatted(
+                                            limit.toSeconds(),
+                                            detail.isEmpty() ? "" : ": " + detail)
+                            : "%s did not begin it within %d s; is the machine running?"
+                                    .formatted(
+                                            task.place() == Task.Place.CLUSTER
+                                                    ? "the Raft leader"
+                                                    : task.machine(),
+                                            limit.toSeconds());
+            var _ = operations.update(version, state.timeOut(reason, operations.cluster()));
+        }
+    }
+}

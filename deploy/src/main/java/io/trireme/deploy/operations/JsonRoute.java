@@ -1,0 +1,57 @@
+package io.trireme.deploy.operations;
+
+import io.trireme.api.status.ApiStatus;
+import io.trireme.api.status.ApiStatusException;
+import io.trireme.apiserver.ApiReply;
+import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.HttpHeaders;
+import io.trireme.deploy.config.ConfigException;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+
+/** The encoding of a route whose request and response are records. {@link JsonClient} calls it. */
+public final class JsonRoute {
+    private JsonRoute() {}
+
+    /** Returns the response's document. */
+    public interface Handler {
+        Object handle() throws IOException, InterruptedException;
+    }
+
+    /** A {@link ConfigException} becomes 409, and an {@link IOException} 503. */
+    public static ApiReply reply(Handler handler) throws InterruptedException {
+        try {
+            return new ApiReply.Full(
+                    200,
+                    HttpHeaders.of("Content-Type", "application/json"),
+                    JsonMapper.shared().writeValueAsBytes(handler.handle()));
+        } catch (ConfigException e) {
+            throw new ApiStatusException(ApiStatus.bare(409, "Conflict", e.getMessage()));
+        } catch (IOException e) {
+            throw new ApiStatusException(ApiStatus.unavailable(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** A body that lacks a component of the record is a bad request. */
+    public static <T> T body(ApiRequest request, Class<T> type) {
+        try {
+            T body =
+                    JsonMapper.shared()
+                            .readerFor(type)
+                            .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+                            .readValue(request.body());
+            if (body == null) {
+                throw new ApiStatusException(
+                        ApiStatus.badRequest("the body must be a JSON object"));
+            }
+            return body;
+        } catch (JacksonException e) {
+            throw new ApiStatusException(
+                    ApiStatus.badRequest("invalid body: " + e.getOriginalMessage()));
+        }
+    }
+}

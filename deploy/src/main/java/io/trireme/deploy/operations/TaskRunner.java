@@ -1,0 +1,85 @@
+package io.trireme.deploy.operations;
+
+import io.trireme.deploy.operations.TaskSource.Claim;
+import io.trireme.deploy.operations.TaskSource.Report;
+import io.trireme.deploy.operations.TaskSource.Result;
+import io.trireme.store.StoreException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/** Claims the tasks of one place, runs their actions and reports the results. */
+public record TaskRunner(
+        TaskSource source, Task.Place place, String machine, Map<String, Action> actions) {
+    private static final Logger log = LoggerFactory.getLogger(TaskRunner.class);
+    private static final Duration RETRY = Duration.ofSeconds(2);
+    private static final Duration REPORT_RETRY = Duration.ofMillis(500);
+
+    /** Runs the current task if it is for this place; returns whether it was. */
+    public boolean runNext() throws IOException, InterruptedException {
+        Optional<Claim> claim = source.claim(place, machine);
+        if (claim.isEmpty()) {
+            return false;
+        }
+        Report report = run(claim.get());
+        deliver(report, Duration.ofSeconds(claim.get().task().timeoutSeconds()));
+        if (report.result() == Result.RUNNING) {
+            Thread.sleep(RETRY);
+        }
+        return true;
+    }
+
+    private Report run(Claim claim) throws InterruptedException {
+        String name = claim.task().action();
+        log.atInfo()
+                .addKeyValue("action", name)
+                .addKeyValue("machine", claim.task().machine())
+                .log("task started");
+        try {
+            Action action = actions.get(name);
+            if (action == null) {
+                throw new TaskFailedException("the build on " + machine + " has no action " + name);
+            }
+            action.run(new Attempt(claim, source));
+            return new Report(claim.operation(), claim.serial(), Result.DONE, "");
+        } catch (TaskFailedException e) {
+            log.atWarn()
+                    .addKeyValue("action", name)
+                    .addKeyValue("reason", e.getMessage())
+                    .log("task failed");
+            return new Report(claim.operation(), claim.serial(), Result.FAILED, e.getMessage());
+        } catch (IOException | RuntimeException e) {
+            log.atWarn()
+                    .addKeyValue("action", name)
+                    .setCause(e)
+                    .log("task was interrupted; retrying");
+            String reason =
+                    e instanceof FileSystemException || e.getMessage() == null
+                            ? e.toString()
+                            : e.getMessage();
+            return new Report(claim.operation(), claim.serial(), Result.RUNNING, reason);
+        }
+    }
+
+    /** A result that is lost would have the action run again. */
+    private void deliver(Report report, Duration limit) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                var _ = source.report(report);
+                return;
+            } catch (IOException | StoreException e) {
+                if (System.nanoTime() - start > limit.toNanos()) {
+                    throw e;
+                }
+                Thread.sleep(REPORT_RETRY);
+            }
+        }
+    }
+}

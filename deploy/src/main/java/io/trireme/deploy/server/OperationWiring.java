@@ -1,0 +1,95 @@
+package io.trireme.deploy.server;
+
+import io.trireme.apiserver.ApiHandler;
+import io.trireme.apiserver.User;
+import io.trireme.apiserver.registry.ResourceApi;
+import io.trireme.client.ApiClient;
+import io.trireme.deploy.backup.ScheduledBackups;
+import io.trireme.deploy.certificates.CertificateRotation;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.encryption.Encryption;
+import io.trireme.deploy.operations.ObservedCluster;
+import io.trireme.deploy.operations.OperationKind;
+import io.trireme.deploy.operations.OperationLoops;
+import io.trireme.deploy.operations.OperationRoutes;
+import io.trireme.deploy.operations.Operations;
+import io.trireme.deploy.status.ClusterMonitor;
+import io.trireme.store.ratis.RatisStore;
+
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** A server's kinds of operations, with their routes and background work. */
+final class OperationWiring {
+    /** The user of the operations' API requests, as the audit log shows it. */
+    static final User USER =
+            User.of("system:trireme:operations", "system:masters", User.AUTHENTICATED);
+
+    private final Parts parts;
+    private final Operations operations;
+    private final List<OperationLoops.Observer> observers = new ArrayList<>();
+    private final List<UnaryOperator<ApiHandler>> routes = new ArrayList<>();
+
+    /**
+     * @param admin blocks until the API server is open
+     */
+    record Parts(
+            ServerConfig config,
+            RatisStore store,
+            Encryption encryption,
+            ResourceApi resources,
+            ClusterMonitor monitor,
+            CertificateRotation certificates,
+            ScheduledBackups backups,
+            Supplier<ApiClient> admin,
+            InstantSource clock) {}
+
+    OperationWiring(Parts parts) {
+        this.parts = parts;
+        var cluster =
+                new ObservedCluster(
+                        parts.store().members(),
+                        parts.resources().reader(),
+                        parts.monitor()::findStopObstacle);
+        var kinds = new ArrayList<OperationKind>();
+        operations =
+                new Operations(
+                        parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
+        routes.add(new OperationRoutes(operations)::before);
+        parts.monitor().extendDocuments(this::describe);
+    }
+
+    private void describe(ObjectNode cluster) {
+        cluster.putNull("operation");
+        operations
+                .findStatus()
+                .ifPresent(
+                        status -> {
+                            ObjectNode operation = JsonMapper.shared().valueToTree(status);
+                            cluster.set(
+                                    "operation",
+                                    operation
+                                            .put("active", status.progress().phase().active())
+                                            .put("text", status.describe()));
+                        });
+    }
+
+    ApiHandler before(ApiHandler others) {
+        ApiHandler all = others;
+        for (UnaryOperator<ApiHandler> route : routes) {
+            all = route.apply(all);
+        }
+        return all;
+    }
+
+    AutoCloseable start(BooleanSupplier leads) {
+        return OperationLoops.start(operations, parts.config().name(), leads, observers);
+    }
+}
