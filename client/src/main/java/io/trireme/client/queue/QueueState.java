@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,13 +25,16 @@ import java.util.Set;
 final class QueueState<K> {
     private record Delayed<K>(K key, long dueAt, long order) {}
 
+    /** A key's failures in a row, and the time of the first. */
+    private record Failures(int count, long since) {}
+
     private final RetryPolicy policy;
     private final TokenBucket bucket;
     private final ArrayDeque<K> ready = new ArrayDeque<>();
     private final Set<K> dirty = new HashSet<>();
     private final Map<K, Long> processingSince = new HashMap<>();
     private final Map<K, Long> readySince = new HashMap<>();
-    private final Map<K, Integer> failures = new HashMap<>();
+    private final Map<K, Failures> failures = new HashMap<>();
 
     /** One entry per key at most: the earliest; {@code delayed} may hold outdated ones too. */
     private final Map<K, Delayed<K>> delayedByKey = new HashMap<>();
@@ -80,18 +84,27 @@ final class QueueState<K> {
 
     /** Adds the key after its own back-off, and returns that. */
     Duration addBackedOff(K key, long now) {
-        return addFailed(key, Duration.ZERO, now);
+        return addFailed(key, Duration.ZERO, policy.backoffMax(), now);
     }
 
     /** Adds the key after its back-off, or later if many keys fail, and returns the wait. */
     Duration addRateLimited(K key, long now) {
-        return addFailed(key, bucket.reserve(now, policy.rateWaitMax()), now);
+        return addRateLimited(key, policy.backoffMax(), now);
     }
 
-    private Duration addFailed(K key, Duration waitMin, long now) {
-        int earlier = failures.merge(key, 1, Integer::sum) - 1;
-        var own = policy.backoff(earlier);
-        var wait = own.compareTo(waitMin) > 0 ? own : waitMin;
+    /** The same, with a lower maximum for the back-off of this failure. */
+    Duration addRateLimited(K key, Duration backoffMax, long now) {
+        return addFailed(key, bucket.reserve(now, policy.rateWaitMax()), backoffMax, now);
+    }
+
+    private Duration addFailed(K key, Duration waitMin, Duration backoffMax, long now) {
+        var earlier = failures.getOrDefault(key, new Failures(0, now));
+        failures.put(key, new Failures(earlier.count() + 1, earlier.since()));
+        // Wait no longer than the key has been failing. Retries alone never do, but each change
+        // of an object adds an attempt, and 18 in one second would reach the maximum back-off.
+        var failing = policy.backoffMin().plusNanos(now - earlier.since());
+        var own = Collections.min(List.of(policy.backoff(earlier.count()), failing, backoffMax));
+        var wait = Collections.max(List.of(own, policy.backoffMin(), waitMin));
         addAfter(key, wait, now);
         return wait;
     }
@@ -101,7 +114,8 @@ final class QueueState<K> {
     }
 
     int failures(K key) {
-        return failures.getOrDefault(key, 0);
+        var known = failures.get(key);
+        return known == null ? 0 : known.count();
     }
 
     /** Hands the next key to a worker, which must call {@link #done} for it. */

@@ -22,6 +22,9 @@ public final class ReconcileLoop<K> implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ReconcileLoop.class);
     private static final Duration REPORT_PERIOD = Duration.ofSeconds(10);
 
+    /** Such a failure says nothing about the key, and no event reports that the server is back. */
+    private static final Duration OVERLOAD_BACKOFF_MAX = Duration.ofSeconds(30);
+
     private final String name;
     private final WorkQueue<K> queue;
     private final int workers;
@@ -75,6 +78,8 @@ public final class ReconcileLoop<K> implements AutoCloseable {
             }
             if (isLostRace(e)) {
                 queue.addBackedOff(key);
+            } else if (isOverloadOrOutage(e)) {
+                queue.addRateLimited(key, OVERLOAD_BACKOFF_MAX);
             } else {
                 queue.addRateLimited(key);
             }
@@ -86,6 +91,12 @@ public final class ReconcileLoop<K> implements AutoCloseable {
 
     private static boolean isLostRace(Throwable failure) {
         return failure instanceof ApiClientException refusal && refusal.isConflict();
+    }
+
+    private static boolean isOverloadOrOutage(Throwable failure) {
+        return failure instanceof ApiUnreachableException
+                || (failure instanceof ApiClientException e
+                        && (e.isTooManyRequests() || e.isUnavailable() || e.code() == 504));
     }
 
     private void report(K key, Throwable failure) {

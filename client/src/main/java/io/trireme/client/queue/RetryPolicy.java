@@ -5,7 +5,8 @@ import java.time.Duration;
 /**
  * The retry policy for failed keys: exponential backoff per key, and a rate limit shared by all
  * keys. When many keys fail at once, as in an outage, the rate limit could delay a later key for
- * minutes after a single failure. So that delay has a maximum.
+ * minutes after a single failure. So that delay has a maximum. A key's backoff never exceeds the
+ * time for which it has been failing by more than {@code backoffMin}.
  *
  * @param backoffMin the delay after a key's first failure
  * @param backoffMax the maximum backoff of a key

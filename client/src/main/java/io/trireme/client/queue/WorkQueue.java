@@ -100,6 +100,11 @@ public final class WorkQueue<K> implements AutoCloseable {
         retry(now -> state.addRateLimited(key, now));
     }
 
+    /** The same, with a lower maximum for the backoff of this failure. */
+    void addRateLimited(K key, Duration backoffMax) {
+        retry(now -> state.addRateLimited(key, backoffMax, now));
+    }
+
     /**
      * Requeues a failed key after its backoff, without the shared rate limit. Use this for failures
      * that do not indicate a server problem, such as a conflict.

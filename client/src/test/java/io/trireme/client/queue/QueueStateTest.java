@@ -99,6 +99,28 @@ class QueueStateTest {
         assertEquals(Duration.ofSeconds(1000), waits.get(19));
     }
 
+    /** Each change of a pod wakes its ReplicaSet, whatever backoff that has. */
+    @Test
+    void burstOfFailuresWaitsNoLongerThanItLasted() {
+        var last = Duration.ZERO;
+        for (int i = 0; i <= 30; i++) {
+            last = queue.addRateLimited("a", i * 100L * MILLISECOND);
+        }
+
+        assertEquals(Duration.ofMillis(3005), last);
+        assertEquals(Duration.ofMillis(3005), queue.addBackedOff("a", 3000 * MILLISECOND));
+    }
+
+    @Test
+    void retriesAloneDoubleTheWait() {
+        long now = 0;
+        for (int i = 0; i < 17; i++) {
+            var wait = queue.addRateLimited("a", now);
+            assertEquals(Duration.ofMillis(5L << i), wait);
+            now += wait.toNanos();
+        }
+    }
+
     @Test
     void forgottenKeyBeginsAnew() {
         queue.addRateLimited("a", 0);

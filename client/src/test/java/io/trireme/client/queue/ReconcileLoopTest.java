@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 
+import io.trireme.api.status.ApiStatus;
+import io.trireme.client.ApiClientException;
 import io.trireme.client.Undeclared;
 
 import org.junit.jupiter.api.AfterEach;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 class ReconcileLoopTest {
     private final MetricRegistry metrics = new MetricRegistry();
@@ -49,6 +52,34 @@ class ReconcileLoopTest {
 
             await().until(() -> runs.getOrDefault("bad", 0) >= 3);
             await().until(() -> runs.getOrDefault("good", 0) == 1);
+        }
+    }
+
+    @Test
+    void keyIsRetriedEveryHalfMinuteThroughoutAnOverload() {
+        var now = new AtomicLong();
+        try (var timed = new WorkQueue<String>("timed", RetryPolicy.DEFAULT, metrics, now::get);
+                var loop =
+                        new ReconcileLoop<>(
+                                "timed",
+                                timed,
+                                1,
+                                key -> {
+                                    if (key.equals("a")) {
+                                        throw new ApiClientException(
+                                                ApiStatus.tooManyRequests("busy"));
+                                    }
+                                    return Optional.empty();
+                                })) {
+            loop.start();
+            timed.add("a");
+
+            for (int failures = 1; failures <= 20; failures++) {
+                await().pollInterval(Duration.ofMillis(5))
+                        .until(() -> timed.failures("a"), Integer.valueOf(failures)::equals);
+                now.addAndGet(Duration.ofSeconds(30).toNanos());
+                timed.add("wakes the worker");
+            }
         }
     }
 

@@ -13,6 +13,7 @@ import io.trireme.apiserver.registry.TestRegistry;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiResponse;
+import io.trireme.client.ApiTransport;
 import io.trireme.client.ListOptions;
 import io.trireme.client.informer.SharedInformers;
 import io.trireme.controllers.ClusterKeys;
@@ -25,6 +26,8 @@ import io.trireme.deploy.loopback.LoopbackTransport;
 import io.trireme.deploy.pki.RequestSigner;
 import io.trireme.deploy.server.TokenSigning;
 import io.trireme.election.ElectionConfig;
+import io.trireme.node.hollow.HollowNode;
+import io.trireme.node.hollow.HollowNodeConfig;
 import io.trireme.scheduler.Scheduler;
 import io.trireme.scheduler.SchedulerConfig;
 
@@ -71,11 +74,19 @@ final class ScenarioCluster implements AutoCloseable {
     private final ApiClient schedulerClient;
     private final SharedInformers schedulerCaches;
 
+    /** Wraps the transports of the controllers, the scheduler and hollow nodes. */
+    private final UnaryOperator<ApiTransport> network;
+
     private ScenarioCluster(Path pki) {
+        this(pki, UnaryOperator.identity());
+    }
+
+    private ScenarioCluster(Path pki, UnaryOperator<ApiTransport> network) {
         this.pki = pki;
+        this.network = network;
         server = TestRegistry.withBootstrapRoles(clock);
         closing.push(server::close);
-        schedulerClient = client(User.of(User.SCHEDULER_NAME, User.AUTHENTICATED));
+        schedulerClient = client(User.of(User.SCHEDULER_NAME, User.AUTHENTICATED)).through(network);
         schedulerCaches =
                 new SharedInformers(schedulerClient, random.split(), new MetricRegistry());
         closing.push(schedulerCaches::close);
@@ -128,6 +139,25 @@ final class ScenarioCluster implements AutoCloseable {
         return cluster;
     }
 
+    /** A cluster of hollow nodes, in which all components call the server through a wrapper. */
+    static ScenarioCluster withHollowNodes(Path pki, int count, UnaryOperator<ApiTransport> network)
+            throws IOException {
+        var cluster = new ScenarioCluster(pki, network);
+        cluster.startControllers(UnaryOperator.identity());
+        cluster.startScheduler();
+        for (int i = 0; i < count; i++) {
+            cluster.startHollowNode(new HollowNodeConfig("hollow-" + i, i, Map.of(), SOON));
+        }
+        return cluster;
+    }
+
+    private void startHollowNode(HollowNodeConfig config) {
+        var user = User.of("system:node:" + config.name(), User.NODES, User.AUTHENTICATED);
+        var client = client(user).through(network);
+        var node = HollowNode.open(config, client, clock, random.split(), new MetricRegistry());
+        closing.push(node::close);
+    }
+
     SharedInformers schedulerCaches() {
         return schedulerCaches;
     }
@@ -173,7 +203,8 @@ final class ScenarioCluster implements AutoCloseable {
         var manager =
                 ControllerManager.open(
                         settings.apply(config),
-                        client(User.of(User.CONTROLLER_MANAGER_NAME, User.AUTHENTICATED)),
+                        client(User.of(User.CONTROLLER_MANAGER_NAME, User.AUTHENTICATED))
+                                .through(network),
                         clock,
                         random.split(),
                         new MetricRegistry());
