@@ -19,8 +19,10 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -29,7 +31,8 @@ import javax.net.ssl.SSLHandshakeException;
 /**
  * A transport to API servers over TLS, with HTTP/2 or HTTP/1.1 as the server prefers. It uses one
  * server at a time, and fails over to the next if that one is unreachable or does not respond (see
- * {@link ServerChoice}).
+ * {@link ServerChoice}). When a call times out, the streams of its server that were silent
+ * meanwhile fail, so that watches move too.
  */
 public final class HttpTransport implements ApiTransport {
     /** Reads a response whose headers have arrived, within a deadline. */
@@ -48,6 +51,9 @@ public final class HttpTransport implements ApiTransport {
     private final ServerChoice choice;
     private final ExecutorService callbacks;
     private final HttpClient client;
+
+    /** The open streams and the authority of each one's server; empty with only one server. */
+    private final Map<LineStream, String> streams = new ConcurrentHashMap<>();
 
     public HttpTransport(HttpTransportConfig config) {
         this(config, ServerChoice.PATIENCE);
@@ -91,7 +97,29 @@ public final class HttpTransport implements ApiTransport {
         return exchange(
                 call,
                 head -> new LineStream(head.statusCode(), flat(head.headers()), config.idleLimit()),
-                (response, _) -> response.body());
+                (response, _) -> track(response.body(), response.uri()));
+    }
+
+    private LineStream track(LineStream stream, URI uri) {
+        if (config.servers().size() > 1) {
+            streams.put(stream, uri.getAuthority());
+            stream.onClose(() -> streams.remove(stream));
+        }
+        return stream;
+    }
+
+    /**
+     * A frozen server ends no connection. Its watches would last until the idle limit, while the
+     * caller's other calls succeed elsewhere: a node would be Ready and see no new pods.
+     */
+    private void failSilentStreams(URI server, long since, IOException timeout) {
+        var cause = new IOException("a call to " + server + " timed out", timeout);
+        streams.forEach(
+                (stream, authority) -> {
+                    if (authority.equals(server.getAuthority())) {
+                        stream.failIfSilentSince(since, cause);
+                    }
+                });
     }
 
     private <B, R> R exchange(ApiCall call, BodyHandler<B> handler, Reading<B, R> reading)
@@ -102,11 +130,15 @@ public final class HttpTransport implements ApiTransport {
         IOException last = null;
         for (int i = 0; i < attempts; i++) {
             int index = (first + i) % count;
-            long deadline = System.nanoTime() + config.callLimit().toNanos();
+            long began = System.nanoTime();
+            long deadline = began + config.callLimit().toNanos();
             try {
                 return reading.read(awaitHead(call, index, handler), deadline);
             } catch (IOException e) {
                 choice.failed(index);
+                if (e instanceof HttpTimeoutException) {
+                    failSilentStreams(config.servers().get(index), began, e);
+                }
                 if (!call.readOnly() && !neverSent(e)) {
                     throw ApiUnreachableException.outcomeUnknown(describe(call, index, e), e);
                 }

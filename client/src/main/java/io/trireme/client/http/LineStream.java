@@ -46,6 +46,10 @@ final class LineStream implements ApiStream, BodySubscriber<LineStream> {
 
     private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
     private volatile boolean closed;
+    private volatile Runnable onClose = () -> {};
+
+    /** When the headers or the last part arrived, by {@link System#nanoTime}. */
+    private volatile long heardAt = System.nanoTime();
 
     /** What was received and not yet read; the reading thread's, as are the next two. */
     private final ArrayDeque<ByteBuffer> unread = new ArrayDeque<>();
@@ -124,8 +128,22 @@ final class LineStream implements ApiStream, BodySubscriber<LineStream> {
     @Override
     public void close() {
         closed = true;
+        onClose.run();
         var _ = subscription.thenAccept(Flow.Subscription::cancel);
         signals.add(new Ended());
+    }
+
+    /** Fails the stream if nothing has arrived since a time; any thread may call it. */
+    void failIfSilentSince(long nanoTime, IOException cause) {
+        if (heardAt - nanoTime < 0) {
+            signals.add(new Failed(cause));
+            var _ = subscription.thenAccept(Flow.Subscription::cancel);
+        }
+    }
+
+    /** Sets what {@link #close} runs. Call it before the stream is handed out. */
+    void onClose(Runnable action) {
+        onClose = action;
     }
 
     @Override
@@ -141,6 +159,7 @@ final class LineStream implements ApiStream, BodySubscriber<LineStream> {
 
     @Override
     public void onNext(List<ByteBuffer> buffers) {
+        heardAt = System.nanoTime();
         signals.add(new Part(buffers));
     }
 

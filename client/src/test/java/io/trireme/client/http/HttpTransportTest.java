@@ -29,13 +29,16 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -261,6 +264,59 @@ class HttpTransportTest {
 
             assertThrows(ApiUnreachableException.class, stream::nextLine);
         }
+    }
+
+    @Test
+    void silentStreamFailsWhenACallToItsServerTimesOut() throws Exception {
+        serve(
+                exchange -> {
+                    if (exchange.getRequestURI().getPath().equals("/watch")) {
+                        exchange.sendResponseHeaders(200, 0);
+                        exchange.getResponseBody().flush();
+                    }
+                    awaitOver();
+                });
+        // Two addresses of one server, so that a slow first handshake changes nothing.
+        var config = config(uri(), uri());
+        var limit = Duration.ofSeconds(2);
+        try (var more = new HttpTransport(config.withLimits(limit, limit, Duration.ofHours(1)));
+                var stream =
+                        await().atMost(Duration.ofMinutes(1))
+                                .ignoreException(ApiUnreachableException.class)
+                                .until(() -> more.stream(ApiCall.get("/watch")), _ -> true)) {
+            var read = threads.submit(stream::nextLine);
+
+            assertThrows(ApiUnreachableException.class, () -> more.call(post()));
+
+            var failure =
+                    assertThrows(ExecutionException.class, () -> read.get(20, TimeUnit.SECONDS));
+            assertEquals(
+                    "the connection broke: a call to " + uri() + " timed out",
+                    failure.getCause().getMessage());
+        }
+    }
+
+    @Test
+    void streamThatReceivedDataDuringTheCallGoesOn() throws InterruptedException {
+        var stream = new LineStream(200, new TreeMap<>(), Duration.ofHours(1));
+        long callBegan = System.nanoTime();
+        stream.onNext(List.of());
+
+        stream.failIfSilentSince(callBegan, new IOException("timed out"));
+
+        stream.onSubscribe(
+                new Flow.Subscription() {
+                    @Override
+                    public void request(long count) {
+                        stream.onNext(List.of(ByteBuffer.wrap("one\n".getBytes(UTF_8))));
+                    }
+
+                    @Override
+                    public void cancel() {
+                        throw new AssertionError("cancelled");
+                    }
+                });
+        assertArrayEquals("one".getBytes(UTF_8), stream.nextLine().orElseThrow());
     }
 
     @Test
