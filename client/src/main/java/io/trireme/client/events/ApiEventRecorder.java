@@ -17,7 +17,6 @@ import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.ResourceClient;
 import io.trireme.client.events.EventCorrelator.Note;
-import io.trireme.client.retry.RestartingThread;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,24 +25,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * An event recorder that writes to the API server from one virtual thread. Events wait in a queue
- * of {@value #QUEUE_SIZE}. They are dropped, and counted in {@code event_recorder_dropped_total},
- * if the queue is full, an object has too many, the server stays unreachable, or a fenced client's
+ * An event recorder that writes to the API server from virtual threads, as many as its {@link
+ * EventBacklog} allows. Events are dropped, and counted in {@code event_recorder_dropped_total}, if
+ * the backlog is full, an object has too many, the server stays unreachable, or a fenced client's
  * term has ended.
  */
 public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ApiEventRecorder.class);
-    private static final int QUEUE_SIZE = 1000;
-    private static final int QUEUED_PER_OBJECT_MAX = 200;
     private static final int ATTEMPTS_MAX = 3;
     private static final Duration ATTEMPT_PAUSE = Duration.ofSeconds(2);
 
@@ -52,29 +48,21 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
     private static final int MESSAGE_LENGTH_MAX = 1024;
 
-    /** An item in the writer's queue. */
-    private sealed interface Entry {}
-
-    private record Pending(String object, ObjectReference about, Note note, Instant at)
-            implements Entry {}
-
-    /** The end-of-queue marker. */
-    private record End() implements Entry {}
+    private record Pending(String object, ObjectReference about, Note note, Instant at) {}
 
     private final ResourceClient<Event> events;
     private final String component;
     private final String host;
     private final InstantSource clock;
     private final Counter dropped;
+    private final Counter rateLimited;
     private final EventCorrelator correlator = new EventCorrelator();
-    private final BlockingQueue<Entry> queue = new ArrayBlockingQueue<>(QUEUE_SIZE);
-    private final Map<String, Integer> queuedByObject = new ConcurrentHashMap<>();
-    private final RestartingThread writer;
+    private final AtomicLong lastNanos = new AtomicLong();
 
-    private volatile boolean closed;
+    /** Guarded by itself, as are starting a writer and shutting the writers down. */
+    private final EventBacklog<Pending> backlog = new EventBacklog<>(Pending::object);
 
-    /** Used only by the writer thread. */
-    private long lastNanos;
+    private final ExecutorService writers;
 
     private ApiEventRecorder(
             ApiClient client,
@@ -87,11 +75,14 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
         this.host = requireNonNull(host, "host");
         this.clock = requireNonNull(clock, "clock");
         this.dropped = metrics.counter("event_recorder_dropped_total");
-        this.writer = new RestartingThread("events-" + component, this::write);
+        this.rateLimited = metrics.counter("event_recorder_rate_limited_total");
+        this.writers =
+                Executors.newThreadPerTaskExecutor(
+                        Thread.ofVirtual().name("events-" + component).factory());
     }
 
     /**
-     * Starts the writer.
+     * Creates a recorder.
      *
      * @param component the reporting component, such as {@code deployment-controller}
      * @param host the reporting machine; may be empty
@@ -102,9 +93,7 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
             String host,
             InstantSource clock,
             MetricRegistry metrics) {
-        var recorder = new ApiEventRecorder(client, component, host, clock, metrics);
-        recorder.writer.start();
-        return recorder;
+        return new ApiEventRecorder(client, component, host, clock, metrics);
     }
 
     @Override
@@ -158,27 +147,36 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
                         ? message
                         : message.substring(0, MESSAGE_LENGTH_MAX);
         var note = new Note(object + fieldPath, type, reason, text);
-        if (queuedByObject.merge(object, 1, Integer::sum) > QUEUED_PER_OBJECT_MAX
-                || closed
-                || !queue.offer(new Pending(object, reference, note, clock.instant()))) {
-            dequeued(object);
-            dropped.inc();
+        var pending = new Pending(object, reference, note, clock.instant());
+        synchronized (backlog) {
+            if (writers.isShutdown() || !backlog.offer(pending)) {
+                dropped.inc();
+            } else if (backlog.addWriter()) {
+                writers.execute(this::writeBacklog);
+            }
         }
     }
 
-    private void dequeued(String object) {
-        queuedByObject.computeIfPresent(object, (_, count) -> count == 1 ? null : count - 1);
+    private void writeBacklog() {
+        for (var next = take(); next.isPresent(); next = take()) {
+            try {
+                write(next.get());
+            } catch (InterruptedException _) {
+                dropped.inc(); // Closed: the backlog is empty, which ends this loop.
+            } catch (RuntimeException | Error e) {
+                dropped.inc();
+                log.atError().addKeyValue("component", component).setCause(e).log("event dropped");
+            } finally {
+                synchronized (backlog) {
+                    backlog.finish(next.get());
+                }
+            }
+        }
     }
 
-    private void write() throws InterruptedException {
-        while (queue.take() instanceof Pending pending) {
-            dequeued(pending.object());
-            try {
-                write(pending);
-            } catch (InterruptedException e) {
-                dropped.inc();
-                throw e;
-            }
+    private Optional<Pending> take() {
+        synchronized (backlog) {
+            return backlog.take();
         }
     }
 
@@ -227,7 +225,10 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
         switch (decision) {
             case EventCorrelator.Create(var note, var message) -> create(pending, note, message);
             case EventCorrelator.Count count -> raise(pending, count);
-            case EventCorrelator.Drop() -> dropped.inc();
+            case EventCorrelator.Drop() -> {
+                dropped.inc();
+                rateLimited.inc();
+            }
         }
     }
 
@@ -260,11 +261,12 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
     private Event event(Pending pending, String message) {
         var about = pending.about();
         // Names must differ even when the clock stands still between two notes.
-        lastNanos = Math.max(lastNanos + 1, ChronoUnit.NANOS.between(Instant.EPOCH, pending.at()));
+        long at = ChronoUnit.NANOS.between(Instant.EPOCH, pending.at());
+        long nanos = lastNanos.updateAndGet(last -> Math.max(last + 1, at));
         return new EventBuilder()
                 .withNewMetadata()
                 .withNamespace(namespace(about))
-                .withName(about.getName() + "." + Long.toHexString(lastNanos))
+                .withName(about.getName() + "." + Long.toHexString(nanos))
                 .endMetadata()
                 .withInvolvedObject(about)
                 .withReason(pending.note().reason())
@@ -296,35 +298,40 @@ public final class ApiEventRecorder implements EventRecorder, AutoCloseable {
 
     /** Like {@link #close()}, with the given time limit for flushing. */
     public void close(Duration flushMax) {
-        closed = true;
+        synchronized (backlog) {
+            writers.shutdown();
+        }
         try {
-            if (!flush(flushMax)) {
-                writer.interrupt();
-                if (!writer.join(CLOSE_LIMIT)) {
+            if (!awaitWriters(flushMax)) {
+                abort();
+                if (!awaitWriters(CLOSE_LIMIT)) {
                     log.atWarn()
                             .addKeyValue("component", component)
                             .log("event writer did not stop");
                 }
             }
         } catch (InterruptedException _) {
-            writer.interrupt();
+            abort();
             Thread.currentThread().interrupt();
-        }
-        var left = new ArrayList<Entry>();
-        if (queue.drainTo(left) > 0) {
-            dropped.inc(left.size());
-            log.atWarn()
-                    .addKeyValue("component", component)
-                    .addKeyValue("events", left.size())
-                    .log("events dropped at shutdown");
         }
     }
 
-    /** Returns false if the writer has not finished. */
-    private boolean flush(Duration limit) throws InterruptedException {
-        long deadline = System.nanoTime() + limit.toNanos();
-        return writer.join(Duration.ZERO)
-                || (queue.offer(new End(), limit.toNanos(), TimeUnit.NANOSECONDS)
-                        && writer.join(Duration.ofNanos(deadline - System.nanoTime())));
+    private boolean awaitWriters(Duration limit) throws InterruptedException {
+        return writers.awaitTermination(limit.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void abort() {
+        int left;
+        synchronized (backlog) {
+            left = backlog.clear();
+        }
+        var _ = writers.shutdownNow();
+        if (left > 0) {
+            dropped.inc(left);
+            log.atWarn()
+                    .addKeyValue("component", component)
+                    .addKeyValue("events", left)
+                    .log("events dropped at shutdown");
+        }
     }
 }

@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * Decides what becomes of a note: a new Event, one more count of an old one, or nothing. The rules
  * and numbers are those of client-go's event correlator. Pure: the caller brings the time, as
- * nanoseconds of one monotonic clock; one thread uses it.
+ * nanoseconds of one monotonic clock. Thread-safe.
  *
  * <p>From the {@value #SIMILAR_MAX}th different message of one object, type and reason within ten
  * minutes on, new ones are written as one "combined" Event. Each object may have {@value
@@ -56,7 +56,7 @@ final class EventCorrelator {
     private final Map<Note, Written> written = LruMaps.atMost(REMEMBERED_MAX);
     private final Map<String, TokenBucket> buckets = LruMaps.atMost(REMEMBERED_MAX);
 
-    Decision decide(Note note, long now) {
+    synchronized Decision decide(Note note, long now) {
         var counted = aggregated(note, now);
         var bucket =
                 buckets.computeIfAbsent(
@@ -97,12 +97,12 @@ final class EventCorrelator {
     }
 
     /** The Event of a {@link Create} was written under this name. */
-    void created(Note note, String eventName) {
+    synchronized void created(Note note, String eventName) {
         written.put(note, new Written(eventName, 1));
     }
 
     /** The Event is gone from the server: the next note of this kind is a new one. */
-    void gone(Note note) {
+    synchronized void gone(Note note) {
         written.remove(note);
     }
 }

@@ -24,8 +24,14 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 
 class EventRecorderTest {
     private static final long MINUTE = Duration.ofMinutes(1).toNanos();
@@ -131,6 +137,64 @@ class EventRecorderTest {
         assertTrue(
                 server.stored(Event.class).stream()
                         .anyMatch(event -> event.getReason().equals("Scaled")));
+    }
+
+    @Test
+    void backlogIsWrittenConcurrentlyAndInOrderForEachObject() {
+        var server = new FakeApiServer(InstantSource.system());
+        var recorded = new CompletableFuture<Boolean>();
+        server.intercept(_ -> recorded.join());
+        var metrics = new MetricRegistry();
+        var recorder =
+                ApiEventRecorder.open(
+                        new ApiClient(server), "test", "", InstantSource.system(), metrics);
+        List<String> reasons = List.of("Pulled", "Created", "Started");
+        for (int i = 0; i < 400; i++) {
+            ConfigMap about = map();
+            about.getMetadata().setName("a" + i);
+            reasons.forEach(reason -> recorder.normal(about, reason, "done"));
+        }
+        await().until(() -> server.calls().size() == EventBacklog.WRITERS_MAX);
+
+        recorded.complete(true);
+        recorder.close(Duration.ofMinutes(1));
+
+        assertEquals(0, metrics.counter("event_recorder_dropped_total").getCount());
+        var written = new TreeMap<String, List<String>>();
+        server.stored(Event.class).stream()
+                .sorted(
+                        Comparator.comparingLong(
+                                event -> Long.parseLong(event.getMetadata().getResourceVersion())))
+                .forEach(
+                        event ->
+                                written.computeIfAbsent(
+                                                event.getInvolvedObject().getName(),
+                                                _ -> new ArrayList<>())
+                                        .add(event.getReason()));
+        assertEquals(Collections.nCopies(400, reasons), List.copyOf(written.values()));
+    }
+
+    @Test
+    void closeCountsTheEventsThatAStuckServerDidNotTake() {
+        var server = new FakeApiServer(InstantSource.system());
+        server.intercept(
+                _ -> {
+                    while (!Thread.currentThread().isInterrupted()) {
+                        LockSupport.park();
+                    }
+                });
+        var metrics = new MetricRegistry();
+        var recorder =
+                ApiEventRecorder.open(
+                        new ApiClient(server), "test", "", InstantSource.system(), metrics);
+        for (int i = 0; i < 3; i++) {
+            recorder.normal(map(), "Scaled", "to " + i);
+        }
+
+        recorder.close(Duration.ZERO);
+        recorder.normal(map(), "Scaled", "too late");
+
+        await().until(() -> metrics.counter("event_recorder_dropped_total").getCount() == 4);
     }
 
     @Test
