@@ -14,7 +14,9 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.trireme.api.pod.Amounts;
 import io.trireme.api.pod.PodOrigin;
 import io.trireme.api.pod.PodStates;
+import io.trireme.api.status.ApiStatus;
 import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.client.json.ObjectCodec;
@@ -220,6 +222,39 @@ final class PodWorkersTest {
                                                 one ->
                                                         one.getType().equals(type)
                                                                 && one.getStatus().equals(status)));
+    }
+
+    /** The node lifecycle controller does that when the node misses its heartbeats. */
+    @Test
+    void podMarkedNotReadyIsReportedReadyAgainDespiteRejectedWrites() throws InterruptedException {
+        start();
+        create("web", "Burstable");
+        Pod pod = awaitPod("web", PodStates::ready);
+        Thread test = Thread.currentThread();
+        var rejections = new AtomicInteger(2);
+        node.server.intercept(
+                call -> {
+                    if (Thread.currentThread() != test
+                            && call.pathAndQuery().contains("/pods/web/status")
+                            && rejections.getAndDecrement() > 0) {
+                        throw new ApiClientException(ApiStatus.tooManyRequests("busy"));
+                    }
+                });
+        PodStates.condition(pod, "Ready").orElseThrow().setStatus("False");
+
+        var _ =
+                node.context
+                        .client()
+                        .resource(Pod.class)
+                        .patchStatus(
+                                ObjectKey.of(pod),
+                                PatchType.MERGE,
+                                Map.of(
+                                        "status",
+                                        Map.of("conditions", pod.getStatus().getConditions())));
+
+        awaitPod("web", PodStates::ready);
+        assertTrue(rejections.get() < 0);
     }
 
     @Test
