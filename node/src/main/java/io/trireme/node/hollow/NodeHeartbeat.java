@@ -75,7 +75,8 @@ final class NodeHeartbeat implements AutoCloseable {
      */
     private boolean beat() throws InterruptedException {
         try {
-            var node = client.resource(Node.class).find("", config.name());
+            // Read from the server's cache, as a kubelet does. The next beat repairs a stale read.
+            var node = client.resource(Node.class).findCached("", config.name());
             if (node.isEmpty() || mustWriteStatus(node.get())) {
                 writeStatus(
                         node.isPresent()
