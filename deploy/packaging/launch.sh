@@ -110,13 +110,14 @@ tuning() {
   printf '%s\n' "${common[@]}" ${more[@]+"${more[@]}"}
 }
 
-# jvm_options COMMAND AOT_DIRECTORY
+# jvm_options COMMAND AOT_DIRECTORY [SUBCOMMAND]
 jvm_options() {
   # The JVM's own warnings would go to standard output, and so into a redirected kubeconfig or JSON.
   local aot=$2 common=(-Xlog:disable -Xlog:all=warning:stderr)
   if [ -n "${TRIREME_LOG_FILE:-}" ]; then
     common+=("-Dtrireme.log.file=$TRIREME_LOG_FILE" -Dlogback.configurationFile=logback-file.xml)
-  elif [ "$1" = server ] || [ "$1" = agent ] || [ "$1" = hollow-nodes ] || [ "$1" = balancer ] || [ "$1" = haproxy ]; then
+  elif [ "$1" = server ] || [ "$1" = agent ] || [ "$1" = hollow-nodes ] || [ "$1" = balancer ] || [ "$1" = haproxy ] ||
+    [ "${3:-}" = run-tasks ]; then
     local format=console
     # A terminal can inherit the variable, so compare it with the standard output.
     if [ -n "${JOURNAL_STREAM:-}" ] && [ "$JOURNAL_STREAM" = "$(stat -Lc %d:%i /proc/$$/fd/1)" ]; then format=journal; fi
@@ -170,7 +171,7 @@ launch() {
   local command=${1:-help}
   # glibc would keep up to eight arenas per core, each with free memory of its own.
   [ "$command" != agent ] || export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
-  while IFS= read -r option; do options+=("$option"); done < <(jvm_options "$command" "$aot")
+  while IFS= read -r option; do options+=("$option"); done < <(jvm_options "$command" "$aot" "${2:-}")
   # Add-ons such as Longhorn look for a process named kubelet.
   local name=${java[0]} no_kubelet=' --disable[= ]([a-z-]+,)*kubelet'
   [[ $command != agent || $* =~ $no_kubelet ]] || name=$(kubelet_name "$lib" "${java[0]}")

@@ -22,6 +22,7 @@ import io.trireme.deploy.command.LogsCommand;
 import io.trireme.deploy.command.OperationCommand;
 import io.trireme.deploy.command.PkiCommand;
 import io.trireme.deploy.command.RelayCommand;
+import io.trireme.deploy.command.RestartCommand;
 import io.trireme.deploy.command.SecretsCommand;
 import io.trireme.deploy.command.ServerCommand;
 import io.trireme.deploy.command.SetAddressCommand;
@@ -72,6 +73,7 @@ import java.util.Arrays;
             StoreCommand.class,
             ImportCommand.class,
             UpgradeCommand.class,
+            RestartCommand.class,
             OperationCommand.class,
             SecretsCommand.class,
             ArchiveCommand.class,

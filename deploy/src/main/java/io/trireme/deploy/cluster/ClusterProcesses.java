@@ -85,6 +85,31 @@ public final class ClusterProcesses {
         return node + "-agent";
     }
 
+    /** The servers and real nodes. */
+    public List<String> machines() {
+        var names = new ArrayList<String>();
+        layout.servers().forEach(server -> names.add(server.name()));
+        names.addAll(layout.hasRealNodes() ? layout.nodes() : List.of());
+        return names;
+    }
+
+    /** The process that runs a machine's tasks while an operation is in progress. */
+    public static String runnerOf(String machine) {
+        return machine + "-operation";
+    }
+
+    /** Names the launcher with which a runner restarts its machine, if that is not its own. */
+    public Path launcherFile(String machine) {
+        return folder.resolve("run").resolve(machine + ".launcher");
+    }
+
+    public void stopRunners() throws IOException, InterruptedException {
+        stop(machines().stream().map(ClusterProcesses::runnerOf).toList(), _ -> {});
+        for (String machine : machines()) {
+            Files.deleteIfExists(launcherFile(machine));
+        }
+    }
+
     public Optional<ProcessHandle> find(String name) throws IOException {
         return processFile(name).find();
     }
@@ -269,7 +294,7 @@ public final class ClusterProcesses {
         return Files.exists(file) ? Files.readAllLines(file) : List.of();
     }
 
-    private ProcessFile processFile(String name) {
+    public ProcessFile processFile(String name) {
         return new ProcessFile(folder.resolve("run").resolve(name + ".pid"));
     }
 }

@@ -278,6 +278,11 @@ public final class LocalCluster {
         return launcher;
     }
 
+    /** The same cluster, whose processes another build starts. */
+    public LocalCluster withLauncher(Path other) {
+        return new LocalCluster(folder, other, layout);
+    }
+
     public Path kubeconfig() {
         return layout.kubeconfig();
     }

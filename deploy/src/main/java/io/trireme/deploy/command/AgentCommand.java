@@ -4,6 +4,7 @@ import com.sun.security.auth.module.UnixSystem;
 
 import io.trireme.client.ApiClientException;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.host.AgentHints;
 import io.trireme.node.agent.Agent;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfigException;
@@ -41,7 +42,9 @@ public final class AgentCommand implements Callable<Integer> {
         try {
             AgentConfig config = options.config();
             requireRoot(config, new UnixSystem().getUid());
-            Foreground.run(Agent.open(config, InstantSource.system(), new SecureRandom()));
+            var agent = Agent.open(config, InstantSource.system(), new SecureRandom());
+            AgentHints.follow(agent.context(), config.dataDirectory());
+            Foreground.run(agent);
             return 0;
         } catch (AgentConfigException e) {
             throw new ConfigException(e.getMessage(), e);

@@ -40,11 +40,14 @@ public final class DownCommand implements Callable<Integer> {
         LocalCluster.require(place);
         try (var _ = LocalCluster.lock(place.folder())) {
             var cluster = LocalCluster.require(place);
+            cluster.processes().stopRunners();
             if (cluster.layout().hasRealNodes()) {
                 new ContainerdCluster(cluster, (_, _) -> {}).stop(this::line);
             } else {
                 cluster.processes().stopServersLast(cluster.processes().names(), this::line);
             }
+            // A server may have started another one before it stopped.
+            cluster.processes().stopRunners();
             if (delete) {
                 cluster.delete();
                 line(cluster.folder() + " deleted");

@@ -1,5 +1,8 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.install.InstalledServices;
+import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.operations.OperationStatus;
 import io.trireme.deploy.operations.Operations.Control;
 import io.trireme.deploy.operations.OperationsClient;
@@ -20,6 +23,7 @@ import java.util.Optional;
         name = "operation",
         description =
                 "Shows, pauses, resumes or aborts an upgrade, a restart, a change of settings or a CA rotation.",
+        subcommands = RunTasksCommand.class,
         mixinStandardHelpOptions = true)
 public final class OperationCommand implements Runnable {
     @Spec private CommandSpec spec;
@@ -118,6 +122,24 @@ public final class OperationCommand implements Runnable {
                     follow(client, OperationWatch.retry(() -> client.control(control)));
             return end.progress().phase().active() ? 1 : 0;
         }
+    }
+
+    @Command(
+            name = "enable",
+            description = {
+                "Installs the systemd units that run this machine's steps of operations.",
+                "Only a machine that was set up by hand needs this."
+            },
+            mixinStandardHelpOptions = true)
+    int enable() throws IOException, InterruptedException {
+        new InstalledServices(MachineFiles.SYSTEM).enableRunner();
+        out().println("Operations can now restart this machine's server and agent.");
+        out().flush();
+        return 0;
+    }
+
+    LocalCluster localCluster() throws IOException {
+        return cluster.local();
     }
 
     private OperationStatus follow(OperationsClient client, OperationStatus status)

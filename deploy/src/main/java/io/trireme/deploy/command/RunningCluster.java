@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -97,11 +96,7 @@ final class RunningCluster {
                 () -> {
                     List<URI> servers;
                     try (var reader = statusReader(StatusReader.TIMEOUT)) {
-                        servers =
-                                reader.read().servers().stream()
-                                        .sorted(Comparator.comparing(server -> !server.ready()))
-                                        .map(server -> URI.create("https://" + server.apiAddress()))
-                                        .toList();
+                        servers = reader.readApis();
                     }
                     return HttpTransportConfig.of(
                             servers, tls(ClusterPki.admin(AdminEndpoint.of(this).pkiDir())));

@@ -5,6 +5,7 @@ import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.host.RunnerStarters;
 import io.trireme.deploy.memory.HeapWatch;
 import io.trireme.deploy.memory.IdleMemory;
 import io.trireme.deploy.pki.CertificateCheck;
@@ -120,7 +121,12 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     private void open(ServerConfig config) throws IOException {
-        var server = Server.open(config, InstantSource.system(), new SecureRandom());
+        var server =
+                Server.open(
+                        config,
+                        InstantSource.system(),
+                        new SecureRandom(),
+                        RunnerStarters.ofServer(file));
         running.set(server);
         SystemdNotification.sendWhen(server.ready());
         boolean repairs = StoreSettings.of(config).repairsItself();

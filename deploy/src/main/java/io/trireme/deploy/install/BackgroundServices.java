@@ -2,6 +2,7 @@ package io.trireme.deploy.install;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.deploy.cluster.ProcessFile;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.node.task.Deadline;
 
@@ -71,19 +72,29 @@ final class BackgroundServices implements Services {
 
     @Override
     public void remove(Service service) throws IOException, InterruptedException {
-        files.pidFile(service).find().ifPresent(ProcessHandle::destroy);
+        stop(files.pidFile(service), service.command());
+    }
+
+    @Override
+    public void removeRunner() throws IOException, InterruptedException {
+        stop(files.runnerPidFile(), "runner of tasks");
+    }
+
+    private static void stop(ProcessFile process, String name)
+            throws IOException, InterruptedException {
+        process.find().ifPresent(ProcessHandle::destroy);
         var graceful = Deadline.in(STOP_TIMEOUT);
         var forced = Deadline.in(STOP_TIMEOUT.multipliedBy(2));
-        while (isRunning(service)) {
+        while (process.find().isPresent()) {
             if (forced.passed()) {
-                throw new IOException("the " + service.command() + " did not exit after SIGKILL");
+                throw new IOException("the " + name + " did not exit after SIGKILL");
             }
             if (graceful.passed()) {
-                files.pidFile(service).find().ifPresent(ProcessHandle::destroyForcibly);
+                process.find().ifPresent(ProcessHandle::destroyForcibly);
             }
             Thread.sleep(POLL);
         }
-        files.pidFile(service).delete();
+        process.delete();
     }
 
     @Override

@@ -19,7 +19,6 @@ import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.BootstrapToken;
-import io.trireme.node.linux.Commands;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -99,13 +98,8 @@ public final class Machine implements AutoCloseable {
                     "another `trireme init`, `join` or `leave` is running on this machine");
         }
         MachineFiles files = MachineFiles.SYSTEM;
-        Path home = Path.of(System.getProperty("trireme.home", ".")).toAbsolutePath().normalize();
-        Path launcher =
-                Path.of(System.getProperty("trireme.launcher", home.resolve("trireme").toString()));
-        Services services =
-                files.hasSystemd()
-                        ? new SystemdServices(files, home, new Commands())
-                        : new BackgroundServices(files, launcher);
+        Path launcher = InstalledServices.launcher();
+        Services services = new InstalledServices(files).services();
         return new Machine(
                 new Host(files, launcher, services, lock), agentParser, progress, timeout, clock);
     }
@@ -220,6 +214,9 @@ public final class Machine implements AutoCloseable {
     }
 
     void start(Service service) throws IOException, InterruptedException {
+        if (!files.isRunnerEnabled() && !files.isRunnerMasked()) {
+            services.enableRunner();
+        }
         services.start(service);
         waiter.watch(service);
     }
@@ -386,7 +383,7 @@ public final class Machine implements AutoCloseable {
         }
     }
 
-    static List<URI> serversOf(AgentConfig agent) throws IOException {
+    public static List<URI> serversOf(AgentConfig agent) throws IOException {
         var known = new AgentAccess(agent.dataDirectory(), agent.nodeName()).knownServers();
         return Stream.concat(agent.join().servers().stream(), known.stream()).distinct().toList();
     }

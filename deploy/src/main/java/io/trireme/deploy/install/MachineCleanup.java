@@ -18,6 +18,7 @@ record MachineCleanup(MachineFiles files, Services services, Consumer<String> pr
      * @param force whether to go on if the container runtime cannot remove the pods
      */
     void run(Optional<AgentConfig> agent, boolean force) throws IOException, InterruptedException {
+        services.removeRunner();
         services.remove(Service.AGENT);
         services.remove(Service.SERVER);
         if (agent.isPresent()) {
@@ -30,6 +31,8 @@ record MachineCleanup(MachineFiles files, Services services, Consumer<String> pr
         for (Path path : state) {
             MachineFiles.delete(path);
         }
+        MachineFiles.delete(files.runnerState());
+        Files.deleteIfExists(files.serverTrigger());
         deleteLogs();
         Files.delete(files.installRecord());
         MachineFiles.deleteIfEmpty(files.etc());
@@ -75,7 +78,8 @@ record MachineCleanup(MachineFiles files, Services services, Consumer<String> pr
         MachineFiles.delete(files.audit());
         if (Files.isDirectory(files.logs())) {
             try (var logs =
-                    Files.newDirectoryStream(files.logs(), "{server,agent}.{out,log,log.[0-9]}")) {
+                    Files.newDirectoryStream(
+                            files.logs(), "{server,agent,operation}.{out,log,log.[0-9]}")) {
                 for (Path log : logs) {
                     Files.delete(log);
                 }

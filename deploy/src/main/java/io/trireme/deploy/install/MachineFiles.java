@@ -85,12 +85,12 @@ public record MachineFiles(Path root) {
         return serverState().resolve("audit");
     }
 
-    Path agentData() {
+    public Path agentData() {
         return root.resolve("var/lib/trireme-agent");
     }
 
     /** Used without systemd only. */
-    Path logs() {
+    public Path logs() {
         return root.resolve("var/log/trireme");
     }
 
@@ -102,8 +102,42 @@ public record MachineFiles(Path root) {
         return new ProcessFile(root.resolve("run/trireme-" + service.command() + ".pid"));
     }
 
+    /** The directory of the process that runs the machine's tasks. Only root can use it. */
+    public Path runnerState() {
+        return root.resolve("var/lib/trireme-operation");
+    }
+
+    public ProcessFile runnerPidFile() {
+        return new ProcessFile(root.resolve("run/trireme-operation.pid"));
+    }
+
+    /** A write to this file makes systemd start the runner. */
+    public Path serverTrigger() {
+        return serverState().resolve("run-tasks");
+    }
+
+    public Path agentTrigger() {
+        return agentData().resolve("run-tasks");
+    }
+
+    public boolean isRunnerEnabled() {
+        Path wanted = root.resolve("etc/systemd/system/multi-user.target.wants");
+        return Files.exists(wanted.resolve(SystemdServices.RUNNER_PATH)) && !isRunnerMasked();
+    }
+
+    /** Whether the machine's administrator has ruled operations out. */
+    public boolean isRunnerMasked() {
+        Path unit = root.resolve("etc/systemd/system").resolve(SystemdServices.RUNNER_PATH);
+        return Files.exists(unit) && !Files.isRegularFile(unit);
+    }
+
+    /** Whether {@code init} or {@code join} has set the machine up. */
+    public boolean isInstalled() {
+        return Files.exists(installRecord());
+    }
+
     /** The test of sd_booted(3). */
-    boolean hasSystemd() {
+    public boolean hasSystemd() {
         return Files.isDirectory(root.resolve("run/systemd/system"));
     }
 

@@ -3,20 +3,18 @@ package io.trireme.deploy.install;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.trireme.client.ApiClientException;
-import io.trireme.client.ListOptions;
 import io.trireme.client.ObjectKey;
 import io.trireme.client.PatchType;
 import io.trireme.deploy.join.JoinClient;
+import io.trireme.deploy.restart.Drain;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
 
 import java.io.IOException;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The drain and deletion of this machine's Node, with the node's own certificate. */
 final class NodeRemoval implements AutoCloseable {
@@ -53,26 +51,7 @@ final class NodeRemoval implements AutoCloseable {
 
     /** The pods that a drain evicts: all but finished, DaemonSet and mirror pods. */
     List<Pod> podsToEvict() throws InterruptedException {
-        return client
-                .api()
-                .resource(Pod.class)
-                .list("", new ListOptions("", "spec.nodeName=" + name, 0, ""))
-                .items()
-                .stream()
-                .filter(
-                        pod ->
-                                pod.getStatus() == null
-                                        || !Set.of("Succeeded", "Failed")
-                                                .contains(
-                                                        String.valueOf(pod.getStatus().getPhase())))
-                .filter(
-                        pod ->
-                                pod.getMetadata().getOwnerReferences().stream()
-                                        .noneMatch(
-                                                owner ->
-                                                        Set.of("DaemonSet", "Node")
-                                                                .contains(owner.getKind())))
-                .toList();
+        return new Drain(client.api(), name).podsToEvict();
     }
 
     /** Cordons the node, evicts its pods within their disruption budgets, and waits for them. */
@@ -94,33 +73,7 @@ final class NodeRemoval implements AutoCloseable {
     }
 
     private void evictAll() throws IOException, InterruptedException {
-        var waiting = new ArrayList<String>();
-        for (Pod pod : podsToEvict()) {
-            ObjectKey key = ObjectKey.of(pod);
-            try {
-                if (pod.getMetadata().getDeletionTimestamp() == null) {
-                    var eviction =
-                            Map.of(
-                                    "apiVersion",
-                                    "policy/v1",
-                                    "kind",
-                                    "Eviction",
-                                    "metadata",
-                                    Map.of("namespace", key.namespace(), "name", key.name()));
-                    ignoringNotFound(
-                            () ->
-                                    client.api()
-                                            .resource(Pod.class)
-                                            .createSubresource(key, "eviction", eviction));
-                }
-                waiting.add(key + " is terminating");
-            } catch (ApiClientException e) {
-                if (!e.isTooManyRequests() && !e.isNamespaceTerminating()) {
-                    throw e;
-                }
-                waiting.add(key + ": " + e.getMessage());
-            }
-        }
+        List<String> waiting = new Drain(client.api(), name).evictAll();
         if (!waiting.isEmpty()) {
             throw new Waiter.NotYetException(String.join("; ", waiting));
         }

@@ -3,15 +3,15 @@ package io.trireme.deploy.install;
 import java.util.Locale;
 
 /** The two processes of a machine. */
-enum Service {
+public enum Service {
     SERVER,
     AGENT;
 
-    String command() {
+    public String command() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    String unit() {
+    public String unit() {
         return "trireme-" + command() + ".service";
     }
 }

@@ -3,7 +3,7 @@ package io.trireme.deploy.install;
 import java.io.IOException;
 
 /** The machine's way to run Trireme's processes. */
-interface Services {
+public interface Services {
     /** Starts a service unless it runs. Its configuration files must exist. */
     void start(Service service) throws IOException, InterruptedException;
 
@@ -14,6 +14,12 @@ interface Services {
 
     /** Stops a service gracefully, and undoes {@link #start}. It need not be running. */
     void remove(Service service) throws IOException, InterruptedException;
+
+    /** Sets up what starts the process that runs the machine's tasks, if anything is needed. */
+    default void enableRunner() throws IOException, InterruptedException {}
+
+    /** Stops the process that runs the machine's tasks, and removes what would start it. */
+    default void removeRunner() throws IOException, InterruptedException {}
 
     /** The last lines of a service's log. */
     String logTail(Service service) throws IOException, InterruptedException;

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 
 /** Services as systemd units. A tarball's units are copied to /etc; the .deb brings its own. */
 final class SystemdServices implements Services {
+    static final String RUNNER_PATH = "trireme-operation.path";
+
+    private static final String RUNNER_SERVICE = "trireme-operation.service";
     private static final String USER = "trireme";
     private static final String MARK = "# Installed by `trireme init` or `trireme join`.\n";
     private static final String VIRTUAL_IP_DROP_IN =
@@ -41,7 +44,7 @@ final class SystemdServices implements Services {
 
     @Override
     public void start(Service service) throws IOException, InterruptedException {
-        installUnit(service);
+        installUnit(service.unit());
         if (service == Service.SERVER) {
             giveFilesToUser();
             allowVirtualIp();
@@ -57,8 +60,8 @@ final class SystemdServices implements Services {
         run("systemctl", "start", "--no-block", service.unit());
     }
 
-    private void installUnit(Service service) throws IOException {
-        if (hasUnit(service)) {
+    private void installUnit(String unit) throws IOException {
+        if (hasUnit(unit)) {
             return;
         }
         // A unit that names the link starts the new build once an upgrade has moved the link.
@@ -70,20 +73,19 @@ final class SystemdServices implements Services {
             throw new ConfigException(
                     "systemd cannot run Trireme from " + home + "; move it to /opt/trireme");
         }
-        Path packaged = home.resolve("share/systemd").resolve(service.unit());
+        Path packaged = home.resolve("share/systemd").resolve(unit);
         Path source =
                 Files.exists(packaged)
                         ? packaged
-                        : home.resolve("deploy/three-nodes").resolve(service.unit());
-        Durable.createDirectories(ownUnit(service).getParent());
+                        : home.resolve("deploy/three-nodes").resolve(unit);
+        Durable.createDirectories(ownUnit(unit).getParent());
         MachineFiles.write(
-                ownUnit(service),
+                ownUnit(unit),
                 MARK
                         + Files.readString(source)
                                 .replace(
                                         "/opt/trireme", linked ? "/opt/trireme" : home.toString()));
-        Files.setPosixFilePermissions(
-                ownUnit(service), PosixFilePermissions.fromString("rw-r--r--"));
+        Files.setPosixFilePermissions(ownUnit(unit), PosixFilePermissions.fromString("rw-r--r--"));
     }
 
     /** The server's unit has no capabilities. It gets two if it needs them. */
@@ -98,7 +100,7 @@ final class SystemdServices implements Services {
     }
 
     private Path virtualIpDropIn() {
-        return Path.of(ownUnit(Service.SERVER) + ".d", "trireme-virtual-ip.conf");
+        return Path.of(ownUnit(Service.SERVER.unit()) + ".d", "trireme-virtual-ip.conf");
     }
 
     private void giveFilesToUser() throws IOException, InterruptedException {
@@ -138,15 +140,40 @@ final class SystemdServices implements Services {
 
     @Override
     public void remove(Service service) throws IOException, InterruptedException {
-        if (!hasUnit(service)) {
+        if (!hasUnit(service.unit())) {
             return;
         }
         run("systemctl", "disable", "--now", service.unit());
         if (service == Service.SERVER && Files.deleteIfExists(virtualIpDropIn())) {
             MachineFiles.deleteIfEmpty(virtualIpDropIn().getParent());
         }
-        if (Files.exists(ownUnit(service)) && Files.readString(ownUnit(service)).startsWith(MARK)) {
-            Files.delete(ownUnit(service));
+        deleteOwnUnit(service.unit());
+    }
+
+    /** The unit is enabled, but no process runs until the machine has a task. */
+    @Override
+    public void enableRunner() throws IOException, InterruptedException {
+        installUnit(RUNNER_SERVICE);
+        installUnit(RUNNER_PATH);
+        run("systemctl", "daemon-reload");
+        run("systemctl", "enable", "--now", RUNNER_PATH);
+    }
+
+    @Override
+    public void removeRunner() throws IOException, InterruptedException {
+        if (hasUnit(RUNNER_PATH)) {
+            run("systemctl", "disable", "--now", RUNNER_PATH);
+            deleteOwnUnit(RUNNER_PATH);
+        }
+        if (hasUnit(RUNNER_SERVICE)) {
+            run("systemctl", "stop", RUNNER_SERVICE);
+            deleteOwnUnit(RUNNER_SERVICE);
+        }
+    }
+
+    private void deleteOwnUnit(String unit) throws IOException, InterruptedException {
+        if (Files.exists(ownUnit(unit)) && Files.readString(ownUnit(unit)).startsWith(MARK)) {
+            Files.delete(ownUnit(unit));
             run("systemctl", "daemon-reload");
         }
     }
@@ -170,7 +197,7 @@ final class SystemdServices implements Services {
         return "systemd runs Trireme. Logs: journalctl -u 'trireme-*'";
     }
 
-    private boolean hasUnit(Service service) {
+    private boolean hasUnit(String unit) {
         return Stream.of("etc", "usr/lib", "lib")
                 .anyMatch(
                         base ->
@@ -178,11 +205,11 @@ final class SystemdServices implements Services {
                                         files.root()
                                                 .resolve(base)
                                                 .resolve("systemd/system")
-                                                .resolve(service.unit())));
+                                                .resolve(unit)));
     }
 
-    private Path ownUnit(Service service) {
-        return files.root().resolve("etc/systemd/system").resolve(service.unit());
+    private Path ownUnit(String unit) {
+        return files.root().resolve("etc/systemd/system").resolve(unit);
     }
 
     private boolean succeeds(String... command) throws InterruptedException {

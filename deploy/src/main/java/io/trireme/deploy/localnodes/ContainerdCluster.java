@@ -65,25 +65,25 @@ public final class ContainerdCluster {
         ClusterNetwork network = startNetwork();
         startUplink(network);
         startControlPlane(network);
-        bootNodes(network, archives);
+        bootNodes(nodes(), network, archives);
     }
 
     /** Boots the nodes as empty machines that run only containerd, to test installations on. */
     public void startMachinesOnly() throws IOException, InterruptedException {
         Prerequisites.require(false);
         cgroups.create();
-        bootNodes(startNetwork(), images.all());
+        bootNodes(nodes(), startNetwork(), images.all());
     }
 
-    private void bootNodes(ClusterNetwork network, List<Path> archives)
+    private void bootNodes(List<LocalNode> nodes, ClusterNetwork network, List<Path> archives)
             throws IOException, InterruptedException {
-        for (LocalNode node : nodes()) {
+        for (LocalNode node : nodes) {
             node.boot();
             network.connect(node.name(), node.namespaces());
             node.writeResolvConf();
             node.startContainerd();
         }
-        for (LocalNode node : nodes()) {
+        for (LocalNode node : nodes) {
             node.importOnce(archives);
         }
     }
@@ -169,6 +169,40 @@ public final class ContainerdCluster {
     public void startJoining(String server) throws IOException, InterruptedException {
         Prerequisites.requireRoot();
         List<String> command = processes.joiningCommand(server);
+        starter.start(
+                server, Placement.inNetwork(cgroups.controlPlane(), requireNetwork()), command);
+    }
+
+    /** Starts one server of a running cluster, unless it runs. */
+    public void startServer(String server) throws IOException, InterruptedException {
+        var inside = Placement.inNetwork(cgroups.controlPlane(), requireNetwork());
+        starter.ensure(server, inside, processes.command(server));
+    }
+
+    /** Starts an agent that does not run. It needs the API only if its node has just booted. */
+    public void startAgent(String name, SSLContext adminTls, InstantSource clock)
+            throws IOException, InterruptedException {
+        LocalNode node = node(name);
+        Optional<String> last = node.findToken();
+        node.startAgent(
+                last.isPresent() ? last.get() : createToken(node, adminTls, clock),
+                ClusterTokens.caHash(cluster.admin().ca()).toString());
+    }
+
+    /** Ends all processes and namespaces of one node, and boots it again. */
+    public void reboot(String name, SSLContext adminTls, InstantSource clock)
+            throws IOException, InterruptedException {
+        LocalNode node = node(name);
+        var network = new ClusterNetwork(requireNetwork(), new AddressPlan(cluster.layout()));
+        String token = createToken(node, adminTls, clock);
+        processes.stop(List.of(ClusterProcesses.agentOf(name)), _ -> {});
+        node.powerOff();
+        processes.stop(ClusterProcesses.namesOf(name), _ -> {});
+        bootNodes(List.of(node), network, images.all());
+        node.startAgent(token, ClusterTokens.caHash(cluster.admin().ca()).toString());
+    }
+
+    private Namespaces requireNetwork() throws IOException {
         ProcessHandle holder =
                 processes
                         .find(NETWORK)
@@ -177,10 +211,7 @@ public final class ContainerdCluster {
                                         new ConfigException(
                                                 "the cluster is not running; start it with: sudo "
                                                         + CommandHint.of("up", cluster.folder())));
-        starter.start(
-                server,
-                Placement.inNetwork(cgroups.controlPlane(), Namespaces.of(holder)),
-                command);
+        return Namespaces.of(holder);
     }
 
     /** Imports an archive into every node, and keeps it for later boots if all accept it. */
@@ -226,8 +257,12 @@ public final class ContainerdCluster {
     private List<LocalNode> nodes() throws IOException {
         var nodes = new ArrayList<LocalNode>();
         for (String name : cluster.layout().nodes()) {
-            nodes.add(new LocalNode(cluster, name, cgroups.node(name), starter));
+            nodes.add(node(name));
         }
         return nodes;
+    }
+
+    private LocalNode node(String name) throws IOException {
+        return new LocalNode(cluster, name, cgroups.node(name), starter);
     }
 }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -156,6 +157,12 @@ final class LocalNode {
 
     void requireContainerd() throws IOException {
         require(ClusterProcesses.containerdOf(name));
+    }
+
+    /** The token of the last agent since the node's boot. */
+    Optional<String> findToken() throws IOException {
+        Path file = namespaces().file(TOKEN);
+        return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
     }
 
     void startAgent(String token, String caHash) throws IOException, InterruptedException {

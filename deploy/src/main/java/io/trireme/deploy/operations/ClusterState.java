@@ -6,7 +6,7 @@ import java.util.Optional;
 /** The machines of the cluster, as one server knows them now. */
 public interface ClusterState {
     /**
-     * A server and a node of one name are one machine.
+     * A server and a node of one name are one machine. A hollow node is none.
      *
      * @param ready whether it is a server or a Ready node
      */

@@ -64,7 +64,7 @@ final class Coordinator {
                                     .formatted(
                                             limit.toSeconds(),
                                             detail.isEmpty() ? "" : ": " + detail)
-                            : "%s did not begin it within %d s; is the machine running?"
+                            : "%s did not begin it within %d s; is it running, and on this release?"
                                     .formatted(
                                             task.place() == Task.Place.CLUSTER
                                                     ? "the Raft leader"

@@ -110,7 +110,11 @@ public final class JsonClient implements AutoCloseable {
         }
     }
 
-    /** The next call connects again. */
+    /** Has the next call find the servers and read the credentials again. */
+    public void reconnect() {
+        close();
+    }
+
     @Override
     public void close() {
         if (transport != null) {

@@ -1,5 +1,7 @@
 package io.trireme.deploy.operations;
 
+import com.fasterxml.jackson.annotation.Nulls;
+
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiReply;
@@ -15,6 +17,11 @@ import java.io.IOException;
 
 /** The encoding of a route whose request and response are records. {@link JsonClient} calls it. */
 public final class JsonRoute {
+    private static final JsonMapper READER =
+            JsonMapper.builder()
+                    .changeDefaultNullHandling(nulls -> nulls.withContentNulls(Nulls.FAIL))
+                    .build();
+
     private JsonRoute() {}
 
     /** Returns the response's document. */
@@ -36,12 +43,11 @@ public final class JsonRoute {
         }
     }
 
-    /** A body that lacks a component of the record is a bad request. */
+    /** A body that lacks a component of the record, or has a null item, is a bad request. */
     public static <T> T body(ApiRequest request, Class<T> type) {
         try {
             T body =
-                    JsonMapper.shared()
-                            .readerFor(type)
+                    READER.readerFor(type)
                             .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
                             .readValue(request.body());
             if (body == null) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** The cluster according to the store's membership and the watch cache's Nodes. */
 public record ObservedCluster(Members members, ObjectReader objects, StopCheck stops)
         implements ClusterState {
-    private static final GroupResource NODES = new GroupResource("", "nodes");
+    static final GroupResource NODES = new GroupResource("", "nodes");
 
     /** The health model's part of {@link ClusterState#findStopObstacle}. */
     public interface StopCheck {
@@ -39,10 +39,16 @@ public record ObservedCluster(Members members, ObjectReader objects, StopCheck s
     @Override
     public Optional<Machine> findMachine(String name) {
         boolean server = members.all().stream().anyMatch(member -> member.id().equals(name));
-        var node = objects.find(NODES, "", name);
+        var node = objects.find(NODES, "", name).filter(one -> !isHollow(one));
         boolean ready = server || node.filter(ObservedCluster::isReady).isPresent();
         return Optional.of(new Machine(name, server, node.isPresent(), ready))
                 .filter(machine -> machine.server() || machine.node());
+    }
+
+    private static boolean isHollow(JsonNode node) {
+        return node.at("/status/nodeInfo/containerRuntimeVersion")
+                .asString("")
+                .startsWith("hollow://");
     }
 
     private static boolean isReady(JsonNode node) {

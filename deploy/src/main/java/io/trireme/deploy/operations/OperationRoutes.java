@@ -26,6 +26,7 @@ public record OperationRoutes(Operations operations) {
     static final String CONTROL = OPERATIONS + "/control";
     static final String CLAIM = OPERATIONS + "/tasks/claim";
     static final String REPORT = OPERATIONS + "/tasks/report";
+    public static final String DECLINE = OPERATIONS + "/tasks/decline";
 
     record Found(Optional<OperationStatus> operation) {}
 
@@ -40,13 +41,15 @@ public record OperationRoutes(Operations operations) {
      */
     public record Offer(Optional<Claim> claim, Optional<String> active) {}
 
+    record Refusal(String machine, String reason) {}
+
     record Standing(boolean proceed) {}
 
     /** Serves these routes, and passes other requests on. */
     public ApiHandler before(ApiHandler others) {
         return (request, info, user) ->
                 switch (request.path()) {
-                    case OPERATIONS, PLAN, CONTROL, CLAIM, REPORT ->
+                    case OPERATIONS, PLAN, CONTROL, CLAIM, REPORT, DECLINE ->
                             JsonRoute.reply(() -> handle(request, user));
                     default -> others.handle(request, info, user);
                 };
@@ -79,6 +82,12 @@ public record OperationRoutes(Operations operations) {
             case "POST " + CLAIM ->
                     claim(JsonRoute.body(request, ClaimRequest.class).machine(), user);
             case "POST " + REPORT -> report(JsonRoute.body(request, Report.class), user);
+            case "POST " + DECLINE -> {
+                var refusal = JsonRoute.body(request, Refusal.class);
+                requireOwn(refusal.machine(), user);
+                operations.decline(refusal.machine(), refusal.reason());
+                yield new Standing(false);
+            }
             default -> throw new ApiStatusException(ApiStatus.methodNotAllowed());
         };
     }

@@ -215,10 +215,7 @@ public final class Operations implements TaskSource {
 
     @Override
     public boolean report(Report report) {
-        String text =
-                report.text()
-                        .substring(0, Math.min(report.text().length(), TEXT_MAX))
-                        .replaceAll("[\\p{Cc}&&[^\\n]]", " ");
+        String text = printable(report.text());
         while (true) {
             Version before = stored.read(Consistency.LINEARIZABLE);
             Optional<Transitions> state =
@@ -239,6 +236,28 @@ public final class Operations implements TaskSource {
                 return !now.aborting();
             }
         }
+    }
+
+    /** Fails a machine's next task because the machine has no runner. */
+    void decline(String machine, String reason) {
+        Version before = stored.read(Consistency.LINEARIZABLE);
+        before.operation()
+                .filter(one -> !one.progress().current().running() && !one.progress().paused())
+                .filter(
+                        one ->
+                                one.findTask()
+                                        .filter(task -> task.runsAt(Task.Place.HOST, machine))
+                                        .isPresent())
+                .map(
+                        one ->
+                                one.transitions()
+                                        .fail(machine + " cannot do this: " + printable(reason)))
+                .ifPresent(next -> update(before, next));
+    }
+
+    private static String printable(String text) {
+        return text.substring(0, Math.min(text.length(), TEXT_MAX))
+                .replaceAll("[\\p{Cc}&&[^\\n]]", " ");
     }
 
     /** Whether a report is on the claim that is valid. */

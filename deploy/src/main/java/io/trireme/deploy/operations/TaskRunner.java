@@ -3,7 +3,6 @@ package io.trireme.deploy.operations;
 import io.trireme.deploy.operations.TaskSource.Claim;
 import io.trireme.deploy.operations.TaskSource.Report;
 import io.trireme.deploy.operations.TaskSource.Result;
-import io.trireme.store.StoreException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,18 +23,21 @@ public record TaskRunner(
     /** Runs the current task if it is for this place; returns whether it was. */
     public boolean runNext() throws IOException, InterruptedException {
         Optional<Claim> claim = source.claim(place, machine);
-        if (claim.isEmpty()) {
-            return false;
+        if (claim.isPresent()) {
+            run(claim.get());
         }
-        Report report = run(claim.get());
-        deliver(report, Duration.ofSeconds(claim.get().task().timeoutSeconds()));
+        return claim.isPresent();
+    }
+
+    public void run(Claim claim) throws IOException, InterruptedException {
+        Report report = attempt(claim);
+        deliver(report, Duration.ofSeconds(claim.task().timeoutSeconds()));
         if (report.result() == Result.RUNNING) {
             Thread.sleep(RETRY);
         }
-        return true;
     }
 
-    private Report run(Claim claim) throws InterruptedException {
+    private Report attempt(Claim claim) throws InterruptedException {
         String name = claim.task().action();
         log.atInfo()
                 .addKeyValue("action", name)
@@ -74,7 +76,8 @@ public record TaskRunner(
             try {
                 var _ = source.report(report);
                 return;
-            } catch (IOException | StoreException e) {
+            } catch (IOException | RuntimeException e) {
+                // Credentials that are being replaced fail in either way.
                 if (System.nanoTime() - start > limit.toNanos()) {
                     throw e;
                 }

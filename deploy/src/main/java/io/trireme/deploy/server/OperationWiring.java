@@ -13,6 +13,9 @@ import io.trireme.deploy.operations.OperationKind;
 import io.trireme.deploy.operations.OperationLoops;
 import io.trireme.deploy.operations.OperationRoutes;
 import io.trireme.deploy.operations.Operations;
+import io.trireme.deploy.operations.RunnerStarter;
+import io.trireme.deploy.operations.TaskNotifier;
+import io.trireme.deploy.restart.RestartKind;
 import io.trireme.deploy.status.ClusterMonitor;
 import io.trireme.store.ratis.RatisStore;
 
@@ -51,7 +54,7 @@ final class OperationWiring {
             Supplier<ApiClient> admin,
             InstantSource clock) {}
 
-    OperationWiring(Parts parts) {
+    OperationWiring(Parts parts, RunnerStarter runners) {
         this.parts = parts;
         var cluster =
                 new ObservedCluster(
@@ -59,9 +62,17 @@ final class OperationWiring {
                         parts.resources().reader(),
                         parts.monitor()::findStopObstacle);
         var kinds = new ArrayList<OperationKind>();
+        kinds.add(new RestartKind(runners.isLocal(), parts.admin()));
         operations =
                 new Operations(
                         parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
+        observers.add(
+                new TaskNotifier(
+                        operations,
+                        parts.config().name(),
+                        runners,
+                        parts.resources().reader(),
+                        parts.admin()));
         routes.add(new OperationRoutes(operations)::before);
         parts.monitor().extendDocuments(this::describe);
     }

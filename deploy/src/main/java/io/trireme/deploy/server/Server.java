@@ -42,6 +42,7 @@ import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.loopback.LoopbackTransport;
 import io.trireme.deploy.monitoring.MonitoringRoutes;
 import io.trireme.deploy.monitoring.ResourceMetrics;
+import io.trireme.deploy.operations.RunnerStarter;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.RequestSigner;
 import io.trireme.deploy.roles.Roles;
@@ -97,12 +98,23 @@ public final class Server implements AutoCloseable {
     private CompletableFuture<Throwable> fault = new CompletableFuture<>();
     private final CompletableFuture<Void> firstReady = new CompletableFuture<>();
 
-    private Server() {}
+    private final RunnerStarter runners;
+
+    private Server(RunnerStarter runners) {
+        this.runners = runners;
+    }
 
     /** Starts a server. If a component fails to start, those before it are closed. */
     public static Server open(ServerConfig config, InstantSource clock, RandomGenerator random)
             throws IOException {
-        var server = new Server();
+        return open(config, clock, random, RunnerStarter.EMBEDDED);
+    }
+
+    /** Starts a server that operations can restart. */
+    public static Server open(
+            ServerConfig config, InstantSource clock, RandomGenerator random, RunnerStarter runners)
+            throws IOException {
+        var server = new Server(runners);
         try {
             server.start(config, clock, random);
             return server;
@@ -228,7 +240,8 @@ public final class Server implements AutoCloseable {
                                 certificates,
                                 backups,
                                 admin::join,
-                                clock));
+                                clock),
+                        runners);
         ApiHandler routes =
                 new ExplainRoute(
                         scheduler, losses, resources.reader(), resources.authorizer(), status);

@@ -59,6 +59,30 @@ public record ClusterStatus(
                 .or(() -> Optional.of(server.reason()).filter(_ -> !server.ready()));
     }
 
+    /** What a server that has just started still lacks before another one may stop. */
+    public Optional<String> findStartProblem(String name) {
+        Optional<ServerStatus> server =
+                servers.stream().filter(one -> one.name().equals(name)).findFirst();
+        if (server.isEmpty()) {
+            return Optional.of("it is not a member");
+        }
+        if (server.get().raft().isEmpty()) {
+            return Optional.of("it does not respond yet");
+        }
+        return findProblem(server.get())
+                .or(
+                        () ->
+                                server.filter(
+                                                one ->
+                                                        one.raft().get().lag()
+                                                                > UpgradeCheck.LAG_MAX_ENTRIES)
+                                        .map(_ -> "it is catching up"))
+                .or(
+                        () ->
+                                server.filter(one -> one.health().loading())
+                                        .map(_ -> "its informers are loading"));
+    }
+
     /** Why the health model finds a server unhealthy. One that is down has a better explanation. */
     Optional<String> findCause(ServerStatus server) {
         return HealthFindings.findCause(server, servers)

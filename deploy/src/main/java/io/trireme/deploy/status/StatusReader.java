@@ -13,8 +13,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -77,6 +79,14 @@ public final class StatusReader implements AutoCloseable {
         } catch (ExecutionException e) {
             throw new IOException("cannot read the status: " + e.getCause().getMessage(), e);
         }
+    }
+
+    /** The URLs of all servers, the ready ones first. */
+    public List<URI> readApis() throws IOException, InterruptedException {
+        return read().servers().stream()
+                .sorted(Comparator.comparing(server -> !server.ready()))
+                .map(server -> URI.create("https://" + server.apiAddress()))
+                .toList();
     }
 
     /** Like {@link #read()}, with the availability as the Raft leader or another server sees it. */

@@ -1,0 +1,146 @@
+package io.trireme.chaos.operations;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.chaos.cluster.ClusterState;
+import io.trireme.chaos.cluster.Result;
+import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.cluster.SharedCluster;
+import io.trireme.chaos.history.Workload;
+import io.trireme.client.ApiCall;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.tls.TlsContexts;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import javax.net.ssl.SSLContext;
+
+/** Rolling operations on the shared local cluster. Each case leaves the cluster whole and idle. */
+@ExtendWith(SharedCluster.class)
+final class OperationsIT {
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final String ROUTE = "/trireme/v1/operations";
+
+    @Test
+    void restartOutlivesItsCommandAndAPauseAndLosesNoWrite(RunningCluster cluster)
+            throws Exception {
+        ClusterState before = cluster.awaitStatus(ClusterState::whole, LIMIT);
+        try (var workload = Workload.start(cluster.endpoints(), "default", "restart")) {
+            long started = System.nanoTime();
+            try (var command = cluster.start("restart", "--yes", "server-1", "server-2")) {
+                assertTrue(
+                        command.awaitLine(line -> line.startsWith("[1/2]"), LIMIT).isPresent(),
+                        () -> command.lines().toString());
+            }
+            assertEquals(200, post(cluster, cluster.adminTls(), "/control", "{'control':'PAUSE'}"));
+            assertPrints("operation in progress: restart of 2 machines", cluster.trireme("status"));
+            assertPrints("one operation runs at a time", cluster.trireme("restart", "--yes"));
+
+            assertPrints("finished", cluster.trireme("operation resume").requireSuccess());
+
+            System.out.println("longest write pause: " + workload.longestWriteGap(started));
+            workload.judge().requireKept(10);
+        }
+        ClusterState after = cluster.awaitStatus(ClusterState::whole, LIMIT);
+        assertNotEquals(before.server("server-1").pid(), after.server("server-1").pid());
+        assertNotEquals(before.server("server-2").pid(), after.server("server-2").pid());
+        assertEquals(before.server("server-3").pid(), after.server("server-3").pid());
+        Path runner = cluster.folder().resolve("run/server-1-operation.pid");
+        await().atMost(LIMIT).until(() -> Files.notExists(runner));
+    }
+
+    @Test
+    void serverIsNotStoppedWhileAnotherIsSilentAndAnAbortEndsTheWait(RunningCluster cluster)
+            throws Exception {
+        ClusterState before = cluster.awaitStatus(ClusterState::whole, LIMIT);
+        var followers =
+                cluster.servers().stream()
+                        .filter(name -> !name.equals(before.raftLeader().orElseThrow()))
+                        .toList();
+        String target = followers.getFirst();
+        cluster.pause(followers.getLast());
+        try (var command = cluster.start("restart", "--yes", target)) {
+            assertTrue(
+                    command.awaitLine(line -> line.contains(target + " cannot stop yet"), LIMIT)
+                            .isPresent(),
+                    () -> command.lines().toString());
+
+            assertPrints("undone; the cause: aborted by", cluster.trireme("operation abort"));
+
+            assertEquals(1, command.await(LIMIT).exit());
+        } finally {
+            cluster.resume(followers.getLast());
+        }
+        ClusterState after = cluster.awaitStatus(ClusterState::whole, LIMIT);
+        assertEquals(before.server(target).pid(), after.server(target).pid());
+    }
+
+    @Test
+    void nodeMayOnlyAskForItsOwnTasks(RunningCluster cluster) throws Exception {
+        Path pki = cluster.folder().resolve("pki");
+        SSLContext node =
+                TlsContexts.mutual(
+                        cluster.admin().ca(),
+                        pki.resolve("node-hollow-1.crt"),
+                        pki.resolve("node-hollow-1.key"));
+
+        assertEquals(200, post(cluster, node, "/tasks/claim", "{'machine':'hollow-1'}"));
+        assertEquals(403, post(cluster, node, "/tasks/claim", "{'machine':'hollow-2'}"));
+        assertEquals(403, post(cluster, node, "/tasks/claim", "{'machine':'server-1'}"));
+        assertEquals(
+                403, post(cluster, node, "/tasks/decline", "{'machine':'server-1','reason':''}"));
+        assertEquals(403, post(cluster, node, "/control", "{'control':'ABORT'}"));
+        assertEquals(403, post(cluster, node, "", "{}"));
+    }
+
+    @Test
+    void badRequestsAreRejected(RunningCluster cluster) throws Exception {
+        SSLContext admin = cluster.adminTls();
+        for (String path :
+                List.of(
+                        "",
+                        "/plan",
+                        "/control",
+                        "/tasks/claim",
+                        "/tasks/report",
+                        "/tasks/decline")) {
+            for (String body : List.of("", "null", "{}", "[]", "{'machine':", "{'control':'X'}")) {
+                assertEquals(400, post(cluster, admin, path, body), path + " " + body);
+            }
+        }
+        String request = "{'kind':'%s','parameters':{'names':%s},'allowDowntime':false}";
+        assertEquals(400, post(cluster, admin, "/plan", request.formatted("restart", "null")));
+        assertEquals(409, post(cluster, admin, "/plan", request.formatted("other", "''")));
+        assertEquals(
+                409, post(cluster, admin, "/plan", request.formatted("restart", "'hollow-1'")));
+    }
+
+    private static void assertPrints(String text, Result result) {
+        assertTrue((result.out() + result.err()).contains(text), result::describe);
+    }
+
+    /** Sends JSON that is written with single quotes, and returns the status. */
+    private static int post(RunningCluster cluster, SSLContext tls, String path, String body)
+            throws Exception {
+        var headers = new TreeMap<>(Map.of("content-type", "application/json"));
+        byte[] json = body.replace('\'', '"').getBytes(UTF_8);
+        var servers = List.of(cluster.apiAddress("server-3"));
+        try (var transport = new HttpTransport(HttpTransportConfig.of(servers, tls))) {
+            return transport.call(new ApiCall("POST", ROUTE + path, headers, json)).status();
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.restart.RestartKind;
+import io.trireme.deploy.restart.RestartKind.Scope;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** Starts a rolling restart or reboot. */
+@Command(
+        name = "restart",
+        description = {
+            "Restarts servers and then agents, each once the last one is healthy.",
+            "It stops a server only while the others form a quorum. Pods keep running."
+        },
+        mixinStandardHelpOptions = true)
+public final class RestartCommand implements Callable<Integer> {
+    @Mixin private RunningCluster cluster;
+    @Mixin private OperationOptions operation;
+
+    @Option(names = "--servers", description = "only servers")
+    private boolean servers;
+
+    @Option(names = "--agents", description = "only agents; with --reboot, only workers")
+    private boolean agents;
+
+    @Option(
+            names = "--reboot",
+            description = "drain and reboot one machine at a time, within the disruption budgets")
+    private boolean reboot;
+
+    @Parameters(paramLabel = "NAME", description = "the machines (default: all)")
+    private List<String> names = List.of();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (servers && agents) {
+            throw new ConfigException("pass --servers or --agents, or neither for both");
+        }
+        // An unset shell variable must not select all machines.
+        if (names.stream().anyMatch(name -> name.replace(",", "").isBlank())) {
+            throw new ConfigException("a machine's name is empty");
+        }
+        Scope scope = servers ? Scope.SERVERS : agents ? Scope.AGENTS : Scope.ALL;
+        return operation.run(
+                cluster, RestartKind.NAME, RestartKind.parameters(scope, reboot, names));
+    }
+}

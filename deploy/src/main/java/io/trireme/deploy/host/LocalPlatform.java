@@ -1,0 +1,146 @@
+package io.trireme.deploy.host;
+
+import io.trireme.api.io.Durable;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.cluster.ClusterProcesses;
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.cluster.LocalStatus;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.install.Service;
+import io.trireme.deploy.localnodes.ContainerdCluster;
+import io.trireme.deploy.operations.TaskFailedException;
+import io.trireme.deploy.status.StatusReader;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
+import javax.net.ssl.SSLContext;
+
+/** A server or a real node of a local cluster. Both use the administrator's credentials. */
+record LocalPlatform(LocalCluster cluster, String name) implements Platform {
+    LocalPlatform {
+        if (!cluster.processes().machines().contains(name)) {
+            throw new ConfigException(
+                    "the cluster in %s has no server or real node %s"
+                            .formatted(cluster.folder(), name));
+        }
+    }
+
+    @Override
+    public Optional<Path> serverConfig() {
+        return Optional.of(name)
+                .filter(cluster.processes()::hasServer)
+                .map(cluster::configurationFile);
+    }
+
+    @Override
+    public boolean hasAgent() {
+        return serverConfig().isEmpty();
+    }
+
+    @Override
+    public boolean hasKubelet() {
+        return hasAgent();
+    }
+
+    @Override
+    public Optional<Path> localCluster() {
+        return Optional.of(cluster.folder());
+    }
+
+    @Override
+    public RunnerFiles files() {
+        return RunnerFiles.of(cluster, name);
+    }
+
+    @Override
+    public HttpTransportConfig find() throws IOException, InterruptedException {
+        try (var status = openStatus()) {
+            return HttpTransportConfig.of(status.readApis(), adminTls());
+        }
+    }
+
+    @Override
+    public StatusReader openStatus() {
+        return LocalStatus.reader(cluster, adminTls(), StatusReader.TIMEOUT);
+    }
+
+    private SSLContext adminTls() {
+        var admin = cluster.admin();
+        return TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key());
+    }
+
+    @Override
+    public void restart(Service service) throws IOException, InterruptedException {
+        try (var _ = LocalCluster.lock(cluster.folder())) {
+            LocalCluster next = withChosenLauncher();
+            next.processes().stop(List.of(process(service)), _ -> {});
+            if (!next.layout().hasRealNodes()) {
+                var _ = next.processes().start(name);
+            } else if (service == Service.SERVER) {
+                realNodes(next).startServer(name);
+            } else {
+                realNodes(next).startAgent(name, adminTls(), InstantSource.system());
+            }
+        }
+    }
+
+    private static ContainerdCluster realNodes(LocalCluster cluster) {
+        return new ContainerdCluster(cluster, (_, _) -> {});
+    }
+
+    private String process(Service service) {
+        return service == Service.SERVER ? name : ClusterProcesses.agentOf(name);
+    }
+
+    @Override
+    public boolean isRunning(Service service) throws IOException {
+        return cluster.processes().find(process(service)).isPresent();
+    }
+
+    @Override
+    public String logTail(Service service) throws IOException {
+        return cluster.processes().exitReason(process(service));
+    }
+
+    @Override
+    public void useLauncher(Path launcher) throws IOException {
+        Durable.write(cluster.processes().launcherFile(name), launcher.toAbsolutePath().toString());
+    }
+
+    private LocalCluster withChosenLauncher() throws IOException {
+        Path file = cluster.processes().launcherFile(name);
+        return Files.exists(file) ? cluster.withLauncher(Path.of(Files.readString(file))) : cluster;
+    }
+
+    /** A node's init process has the node's name. */
+    @Override
+    public Optional<Boot> findBoot() throws IOException {
+        return cluster.processes()
+                .find(name)
+                .flatMap(
+                        init ->
+                                init.info()
+                                        .startInstant()
+                                        .map(time -> new Boot(Long.toString(init.pid()), time)));
+    }
+
+    @Override
+    public void requireRebootable() throws TaskFailedException {
+        if (!hasAgent()) {
+            throw new TaskFailedException("a server of a local cluster has no machine to reboot");
+        }
+    }
+
+    @Override
+    public void reboot() throws IOException, InterruptedException {
+        try (var _ = LocalCluster.lock(cluster.folder())) {
+            realNodes(withChosenLauncher()).reboot(name, adminTls(), InstantSource.system());
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.trireme.deploy.host;
+
+import io.trireme.deploy.cluster.ClusterProcesses;
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.install.InstalledServices;
+import io.trireme.deploy.install.MachineFiles;
+import io.trireme.deploy.operations.RunnerStarter;
+import io.trireme.deploy.pki.PrivateFolder;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The ways to start a runner. An agent loads this class, so it needs no library of the servers. */
+public final class RunnerStarters {
+    static final List<String> COMMAND = List.of("operation", "run-tasks");
+
+    private RunnerStarters() {}
+
+    /** For the server with that configuration file. */
+    public static RunnerStarter ofServer(Path configuration) {
+        Path file = configuration.toAbsolutePath().normalize();
+        Optional<Path> folder = Optional.ofNullable(file.getParent()).map(Path::getParent);
+        if (System.getenv("TRIREME_LOCAL_CLUSTER") != null
+                && folder.filter(one -> Files.exists(one.resolve("cluster.json"))).isPresent()) {
+            return new Local(folder.get());
+        }
+        MachineFiles files = MachineFiles.SYSTEM;
+        return new Installed(files, files.serverTrigger(), file.equals(files.serverConfig()));
+    }
+
+    /** For the agent with that data directory. */
+    public static RunnerStarter ofAgent(Path dataDirectory) {
+        MachineFiles files = MachineFiles.SYSTEM;
+        return new Installed(files, files.agentTrigger(), dataDirectory.equals(files.agentData()));
+    }
+
+    /**
+     * @param trigger a file that systemd watches. Nobody reads it
+     * @param standard whether the calling process uses the paths of the units
+     */
+    record Installed(MachineFiles files, Path trigger, boolean standard) implements RunnerStarter {
+        @Override
+        public void start(String machine) throws IOException {
+            if (standard && files.hasSystemd()) {
+                if (files.isRunnerMasked()) {
+                    throw new ConfigException("its unit trireme-operation.path is masked");
+                }
+                if (!files.isRunnerEnabled()) {
+                    throw new ConfigException(
+                            "its unit trireme-operation.path is not enabled; run there: sudo trireme operation enable");
+                }
+                Files.writeString(trigger, "");
+            } else if (standard && files.isInstalled()) {
+                spawn();
+            } else {
+                throw new ConfigException(
+                        "it was started by hand; restart it by hand, or run it under systemd as docs/install.md says");
+            }
+        }
+
+        private void spawn() throws IOException {
+            RunnerFiles runner = RunnerFiles.of(files);
+            if (runner.process().find().isPresent()) {
+                return;
+            }
+            var command = new ArrayList<>(List.of("setsid"));
+            if (Files.exists(runner.resume())) {
+                command.addAll(List.of("sh", runner.resume().toString()));
+            } else {
+                command.add(InstalledServices.launcher().toString());
+                command.addAll(COMMAND);
+            }
+            PrivateFolder.make(files.logs());
+            var builder =
+                    new ProcessBuilder(command)
+                            .directory(files.root().toFile())
+                            .redirectErrorStream(true)
+                            .redirectOutput(files.logs().resolve("operation.out").toFile());
+            builder.environment()
+                    .put("TRIREME_LOG_FILE", files.logs().resolve("operation.log").toString());
+            // The launcher sets it for an agent. A server that the runner starts must not get it.
+            builder.environment().remove("MALLOC_ARENA_MAX");
+            launch(builder, runner);
+        }
+    }
+
+    private record Local(Path folder) implements RunnerStarter {
+        @Override
+        public void start(String machine) throws IOException {
+            var cluster =
+                    LocalCluster.require(
+                            new LocalCluster.Place(
+                                    folder,
+                                    Optional.empty(),
+                                    folder,
+                                    InstalledServices.launcher()));
+            RunnerFiles runner = new LocalPlatform(cluster, machine).files();
+            if (runner.process().find().isPresent()) {
+                return;
+            }
+            ClusterProcesses processes = cluster.processes();
+            var command = new ArrayList<String>();
+            if (cluster.layout().hasRealNodes()) {
+                // The runner starts processes as `up` does, from the network that the relay is in.
+                long relay =
+                        processes
+                                .find(ClusterProcesses.RELAY)
+                                .orElseThrow(() -> new ConfigException("the relay is not running"))
+                                .pid();
+                command.addAll(List.of("nsenter", "--net=/proc/" + relay + "/ns/net", "--"));
+            }
+            command.add(cluster.launcher().toString());
+            command.addAll(COMMAND);
+            command.addAll(List.of("--dir=" + folder, "--machine=" + machine));
+            launch(processes.builder(ClusterProcesses.runnerOf(machine), command), runner);
+        }
+
+        @Override
+        public boolean isLocal() {
+            return true;
+        }
+    }
+
+    private static void launch(ProcessBuilder builder, RunnerFiles runner) throws IOException {
+        runner.process().write(builder.redirectInput(new File("/dev/null")).start().toHandle());
+    }
+}
