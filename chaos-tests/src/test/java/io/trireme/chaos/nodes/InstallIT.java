@@ -2,6 +2,7 @@ package io.trireme.chaos.nodes;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.chaos.cluster.Result;
@@ -160,6 +161,18 @@ final class InstallIT {
         assertEquals("node-1=True node-2=True node-3=True", nodes());
         assertEquals(List.of("node-1", "node-2"), voters());
         assertEquals("agent.env\ninstall.json", succeed(THIRD, "ls /etc/trireme"));
+    }
+
+    @Test
+    @Order(6)
+    void workerRestartsItsAgentWhenAServerAsks() throws Exception {
+        String pid = "cat /run/trireme-agent.pid";
+        String before = succeed(THIRD, pid);
+
+        succeed(FIRST, "trireme restart --yes " + THIRD);
+
+        assertNotEquals(before, succeed(THIRD, pid));
+        assertEquals("node-1=True node-2=True node-3=True", nodes());
     }
 
     private static List<String> voters() throws IOException, InterruptedException {

@@ -42,7 +42,7 @@ final class SystemdInstallIT {
             InstallIT.NO_EVICTION + " --timeout=10m --set=backup-interval=0";
 
     /** The machines reach no registry, and may change neither OOM scores nor AppArmor profiles. */
-    private static final String CONTAINERD =
+    static final String CONTAINERD =
             """
             version = 2
             [plugins."io.containerd.grpc.v1.cri"]

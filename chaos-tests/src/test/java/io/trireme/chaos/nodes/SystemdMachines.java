@@ -10,6 +10,7 @@ import io.trireme.chaos.machines.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,7 +94,13 @@ final class SystemdMachines implements AutoCloseable {
     void reboot(String machine) throws IOException, InterruptedException {
         // The shutdown may end the command before it has returned, so its exit code says nothing.
         enter(machine).run("systemctl", "reboot");
-        boots.get(machine).await(TestNamespace.LIMIT.multipliedBy(2));
+        bootAfterShutdown(machine, TestNamespace.LIMIT.multipliedBy(2));
+    }
+
+    /** Does the firmware's part of a reboot that a machine begins by itself. */
+    void bootAfterShutdown(String machine, Duration limit)
+            throws IOException, InterruptedException {
+        boots.get(machine).await(limit);
         boot(machine);
     }
 

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 
 /**
  * Level 6: the documented upgrade, one server at a time. The report says if the version changed.
@@ -34,7 +35,7 @@ final class RollingUpgrade implements Scenario {
 
     @Override
     public String description() {
-        return "Checks, stops and starts each server as an upgrade does, then finishes the upgrade.";
+        return "Upgrades or restarts one server at a time, then finishes the upgrade.";
     }
 
     @Override
@@ -52,11 +53,22 @@ final class RollingUpgrade implements Scenario {
         Target target = context.target();
         int before = clusterVersion(context, target.servers().getFirst());
         int supported = Integer.MAX_VALUE;
+        var pids = new TreeMap<String, Long>();
         for (String server : target.servers()) {
-            long pid = status(context, server).required("pid").asLong();
-            context.maintain("restart for an upgrade", server, () -> upgrade(context, server));
+            pids.put(server, status(context, server).required("pid").asLong());
+        }
+        Optional<Runnable> all = target.findUpgrade();
+        if (all.isPresent()) {
+            context.maintain("upgrade all servers", target.servers().getFirst(), all.get()::run);
+            context.note(
+                    "one command restarted all servers, so the outages of the controllers and the scheduler include the restart of the server that the probes call");
+        }
+        for (String server : target.servers()) {
+            if (all.isEmpty()) {
+                context.maintain("restart for an upgrade", server, () -> upgrade(context, server));
+            }
             JsonNode status = status(context, server);
-            if (status.required("pid").asLong() == pid) {
+            if (status.required("pid").asLong() == pids.get(server)) {
                 throw new NotRunException(
                         "the upgrade had no visible effect: " + server + " was not restarted");
             }

@@ -16,7 +16,7 @@ public enum Action {
     KILL_MACHINE,
     /** Undoes {@link #KILL_MACHINE}. */
     START_MACHINE,
-    /** Runs {@code upgrade check}, stops the server in order, and starts the new build. */
+    /** Restarts the server once that is safe, as the new build if there is one. */
     UPGRADE,
     /** Runs {@code upgrade finish}. */
     FINISH_UPGRADE,

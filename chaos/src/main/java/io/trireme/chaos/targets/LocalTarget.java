@@ -43,6 +43,7 @@ public final class LocalTarget implements Target {
     private final Endpoints endpoints;
     private final List<String> realNodes;
     private final LocalProcesses processes;
+    private boolean startedByOldBuild;
 
     private LocalTarget(
             Launcher launcher, Path directory, Optional<LocalDisks> disks, JsonNode layout)
@@ -132,7 +133,9 @@ public final class LocalTarget implements Target {
                         "--port=0",
                         Launcher.WAIT)
                 .requireSuccess();
-        return scratch.target();
+        LocalTarget target = scratch.target();
+        target.startedByOldBuild = true;
+        return target;
     }
 
     @Override
@@ -245,9 +248,14 @@ public final class LocalTarget implements Target {
                     processes.signal("CONT", findNode(server).orElseThrow() + "-agent");
             case FINISH_UPGRADE -> launcher.run(directory, "upgrade finish").requireSuccess();
             case UPGRADE -> {
-                retry("upgrade check", server);
-                processes.end("TERM", server);
-                up();
+                if (!startedByOldBuild && runsOperations()) {
+                    launcher.run(directory, "restart", "--servers", "--yes", server)
+                            .requireSuccess();
+                } else {
+                    retry("upgrade check", server);
+                    processes.end("TERM", server);
+                    up();
+                }
             }
             case RENEW_CERTIFICATES ->
                     launcher.run(directory, "certificates renew", config(server)).requireSuccess();
@@ -269,6 +277,22 @@ public final class LocalTarget implements Target {
             }
             case BACKUP -> throw new IllegalArgumentException("a backup needs a file");
         }
+    }
+
+    @Override
+    public Optional<Runnable> findUpgrade() {
+        String build = launcher.script().getParent().toString();
+        return startedByOldBuild && runsOperations()
+                ? Optional.of(
+                        () ->
+                                launcher.run(directory, "upgrade apply", build, "--yes")
+                                        .requireSuccess())
+                : Optional.empty();
+    }
+
+    /** Releases before 0.3.0 do not, and are upgraded by hand. */
+    private boolean runsOperations() {
+        return launcher.run(directory, "restart", "--servers", "--dry-run").code() == 0;
     }
 
     /** Starts every process that is not running. */

@@ -54,6 +54,14 @@ public interface Target {
     void perform(Action action, String server);
 
     /**
+     * Upgrades all servers by one command, in place of {@link Action#UPGRADE} for each. Empty
+     * without another build, or if the running one has no such command.
+     */
+    default Optional<Runnable> findUpgrade() {
+        return Optional.empty();
+    }
+
+    /**
      * Writes a backup to a new file on this machine.
      *
      * @throws NotRunException if that failed

@@ -1,5 +1,7 @@
 package io.trireme.deploy.operations;
 
+import com.google.common.base.Throwables;
+
 import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.operations.Task.Place;
 
@@ -75,10 +77,25 @@ public final class OperationLoops implements AutoCloseable {
             coordinator.standBy();
         }
         Optional<Operation> operation = operations.find();
-        for (Observer observer : observers) {
-            observer.observe(operation, leader);
-        }
+        observe(operation, leader);
         return pause(operation);
+    }
+
+    /** An observer that keeps failing must not hold up those after it. */
+    private void observe(Optional<Operation> operation, boolean leader)
+            throws IOException, InterruptedException {
+        Optional<Exception> failure = Optional.empty();
+        for (Observer observer : observers) {
+            try {
+                observer.observe(operation, leader);
+            } catch (IOException | RuntimeException e) {
+                failure = failure.or(() -> Optional.of(e));
+            }
+        }
+        if (failure.isPresent()) {
+            Throwables.throwIfUnchecked(failure.get());
+            throw (IOException) failure.get();
+        }
     }
 
     private Duration runTask() throws IOException, InterruptedException {

@@ -13,9 +13,15 @@ import io.trireme.store.Transaction;
 
 import tools.jackson.databind.json.JsonMapper;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 
 /** The operation's keys in the store. The plan has its own, since it is large and never changes. */
 final class OperationStore {
@@ -74,10 +80,25 @@ final class OperationStore {
     }
 
     private StoredPlan readPlan() {
-        StoredPlan plan =
-                decode(find(PLAN, Consistency.SERIALIZABLE).orElseThrow(), StoredPlan.class);
-        cached = Optional.of(plan);
-        return plan;
+        byte[] value = find(PLAN, Consistency.SERIALIZABLE).orElseThrow().value().array();
+        try (var json = new GZIPInputStream(new ByteArrayInputStream(value))) {
+            StoredPlan plan = JsonMapper.shared().readValue(json, StoredPlan.class);
+            cached = Optional.of(plan);
+            return plan;
+        } catch (IOException e) {
+            throw new UncheckedIOException("the stored plan is damaged", e);
+        }
+    }
+
+    /** As plain JSON, a plan for thousands of machines would not fit into one log entry. */
+    private static Bytes compress(StoredPlan plan) {
+        var bytes = new ByteArrayOutputStream();
+        try (var json = new GZIPOutputStream(bytes)) {
+            json.write(JsonMapper.shared().writeValueAsBytes(plan));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return Bytes.wrap(bytes.toByteArray());
     }
 
     /** The operation before the current one, whose submitter may not have seen its end yet. */
@@ -90,7 +111,7 @@ final class OperationStore {
     boolean start(Version before, Operation next) {
         var writes = new ArrayList<io.trireme.store.Operation>();
         writes.add(put(STATE, new State(next.header(), next.progress())));
-        writes.add(put(PLAN, new StoredPlan(next.header().id(), next.plan())));
+        writes.add(new Put(PLAN, compress(new StoredPlan(next.header().id(), next.plan()))));
         before.operation()
                 .ifPresent(last -> writes.add(put(PREVIOUS, OperationStatus.of(last, ""))));
         return commit(before, writes).isPresent();

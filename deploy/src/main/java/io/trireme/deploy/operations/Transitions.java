@@ -60,7 +60,8 @@ record Transitions(Plan plan, Progress now) {
     }
 
     Progress skip() {
-        var next = now.without(plus(now.skipped(), step().task().machine()), now.notUndone());
+        String machine = findTask().orElseThrow().machine();
+        var next = now.without(plus(now.skipped(), machine), now.notUndone());
         return new Transitions(plan, next).done();
     }
 

@@ -78,7 +78,6 @@ final class OperationWiring {
     }
 
     private void describe(ObjectNode cluster) {
-        cluster.putNull("operation");
         operations
                 .findStatus()
                 .ifPresent(

@@ -61,6 +61,7 @@ record ClusterDocument(
         writes(root.putObject("writes"));
         level(root.putObject("level"));
         ArrayNode warnings = root.putArray("warnings");
+        root.putNull("operation");
         ClusterWarnings.of(view, space).forEach(warnings::add);
         nodes.warnings().forEach(warnings::add);
         return root;

@@ -107,9 +107,12 @@ public final class ClusterMonitor implements AutoCloseable {
 
     /** Polls the other servers, and says why an operation must not stop a server now. */
     public Optional<String> findStopObstacle(String server) throws InterruptedException {
+        long start = System.nanoTime();
         observer.refresh(STOP_CHECK_WAIT);
         ClusterView view = observer.view();
-        return view.find(server).flatMap(found -> StopAdvice.findObstacle(found, view));
+        // A server that has not responded to this poll still counts as reachable for seconds.
+        Duration ageMax = ClusterObserver.FRESH.plusNanos(System.nanoTime() - start);
+        return view.find(server).flatMap(found -> StopAdvice.findObstacle(found, view, ageMax));
     }
 
     /** Has every document of the cluster extended. Call it before {@link #start}. */

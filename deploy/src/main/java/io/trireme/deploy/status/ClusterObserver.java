@@ -31,7 +31,7 @@ final class ClusterObserver implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterObserver.class);
 
     /** A younger report is not requested again, however many clients ask. */
-    private static final Duration FRESH = Duration.ofMillis(300);
+    static final Duration FRESH = Duration.ofMillis(300);
 
     private final RatisStore store;
     private final OwnReport own;

@@ -8,8 +8,6 @@ import java.util.stream.Collectors;
 
 /** Whether a server can be stopped without an outage, and one sentence on why. Pure. */
 record StopAdvice(boolean safe, String reason) {
-    private static final Duration REPORT_AGE_MAX = Duration.ofSeconds(3);
-
     static StopAdvice of(ServerView server, ClusterView view) {
         if (!view.hasQuorum()) {
             return new StopAdvice(false, "The cluster has no quorum.");
@@ -57,15 +55,17 @@ record StopAdvice(boolean safe, String reason) {
     /**
      * Why an operation must not stop a server now. A server that is unhealthy itself only needs the
      * others to keep Raft's quorum: one bad change may have made several of them unready.
+     *
+     * @param ageMax of a report that proves that its server is alive
      */
-    static Optional<String> findObstacle(ServerView server, ClusterView view) {
+    static Optional<String> findObstacle(ServerView server, ClusterView view, Duration ageMax) {
         long current =
                 view.reachable()
                         .filter(other -> !other.equals(server) && other.votes())
                         .filter(
                                 other ->
                                         other.age()
-                                                .filter(age -> age.compareTo(REPORT_AGE_MAX) <= 0)
+                                                .filter(age -> age.compareTo(ageMax) <= 0)
                                                 .isPresent())
                         .filter(other -> view.lag(other).orElse(0L) <= UpgradeCheck.LAG_MAX_ENTRIES)
                         .count();

@@ -102,6 +102,30 @@ final class SystemdServicesTest {
     }
 
     @Test
+    void runnerGetsItsUnitsAndLosesThePathUnitFirst() throws Exception {
+        var services = new SystemdServices(files, Path.of("./.."), fake);
+        Path units = root.resolve("etc/systemd/system");
+
+        services.enableRunner();
+        assertTrue(
+                Files.readString(units.resolve("trireme-operation.service"))
+                        .contains("exec ./../trireme operation run-tasks"));
+        services.removeRunner();
+        services.removeRunner();
+
+        assertEquals(
+                List.of(
+                        "systemctl daemon-reload",
+                        "systemctl enable --now trireme-operation.path",
+                        "systemctl disable --now trireme-operation.path",
+                        "systemctl daemon-reload",
+                        "systemctl stop trireme-operation.service",
+                        "systemctl daemon-reload"),
+                takeCalls());
+        assertFalse(MachineFiles.hasContent(units));
+    }
+
+    @Test
     void unitNamesTheLinkThatAnUpgradeMoves() throws Exception {
         Path home = Path.of("./..");
         Files.createSymbolicLink(

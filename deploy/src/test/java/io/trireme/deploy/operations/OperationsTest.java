@@ -15,6 +15,9 @@ import io.trireme.deploy.operations.Task.Place;
 import io.trireme.deploy.operations.TaskSource.Claim;
 import io.trireme.deploy.operations.TaskSource.Report;
 import io.trireme.deploy.operations.TaskSource.Result;
+import io.trireme.store.Bytes;
+import io.trireme.store.RangeOutcome;
+import io.trireme.store.RangeRequest;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.AfterEach;
@@ -78,6 +81,28 @@ final class OperationsTest {
 
         assertEquals(1, progress().index());
         assertRejected(() -> submit("b"), "one operation runs at a time", "change server-2");
+    }
+
+    @Test
+    void planForThousandsOfMachinesIsStoredInLessThanAMebibyte() throws Exception {
+        var steps = new ArrayList<Step>();
+        for (int i = 0; i < 20_000; i++) {
+            steps.add(Step.of("restart worker-" + i, Restarts.ofAgent("worker-" + i)));
+        }
+        var large = new Plan("test", "large change", steps, List.of());
+        new Operations(
+                        store,
+                        "cluster",
+                        new FixedCluster(machines),
+                        List.of(OperationSimulation.fixed(large)),
+                        InstantSource.system())
+                .submit(new Submission("a", REQUEST, large.digest()), "ann");
+
+        assertEquals(large, operations.find().orElseThrow().plan());
+        var found =
+                (RangeOutcome.Found)
+                        store.range(RangeRequest.of(Bytes.utf8("/trireme/operations/plan")));
+        assertTrue(found.entries().getFirst().value().array().length < 1 << 20);
     }
 
     @Test

@@ -1,0 +1,196 @@
+package io.trireme.deploy.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.deploy.cluster.ProcessFile;
+import io.trireme.deploy.install.Service;
+import io.trireme.deploy.operations.Attempt;
+import io.trireme.deploy.operations.Restarts;
+import io.trireme.deploy.operations.Task;
+import io.trireme.deploy.operations.TaskFailedException;
+import io.trireme.deploy.operations.TaskSource;
+import io.trireme.deploy.restart.RestartKind;
+import io.trireme.deploy.status.StatusReader;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The actions of a host, on a platform that only records what it is asked to do. */
+final class ManagedHostTest implements Platform, TaskSource {
+    private final List<String> calls = new ArrayList<>();
+    private final ManagedHost host = new ManagedHost(this, InstantSource.system());
+    private boolean server = true;
+    private boolean running = true;
+    private boolean confirmed = true;
+    private boolean dies;
+    private int boot;
+
+    @TempDir Path directory;
+
+    private void run(String action, String operation) throws Exception {
+        host.actions()
+                .get(action)
+                .run(new Attempt(new Claim(operation, 1, 1, Restarts.ofServer("m")), this));
+    }
+
+    @Test
+    void serverIsNotStoppedForAClaimThatHasEnded() {
+        confirmed = false;
+
+        assertThrows(TaskFailedException.class, () -> run(Restarts.SERVER, "a"));
+        assertEquals(List.of(), calls);
+    }
+
+    @Test
+    void serverThatExitsFailsTheTaskWithItsLog() {
+        var failure = assertThrows(TaskFailedException.class, () -> run(Restarts.SERVER, "a"));
+
+        assertEquals(
+                "the server of m has exited. Its log ends with:\n  bad key", failure.getMessage());
+    }
+
+    @Test
+    void nextRunnerStartsAServerThatWasLeftStopped() throws Exception {
+        dies = true;
+        assertThrows(IOException.class, () -> run(Restarts.SERVER, "a"));
+        dies = false;
+
+        host.supervise();
+        host.supervise();
+
+        assertEquals(List.of("restart SERVER", "restart SERVER"), calls);
+    }
+
+    @Test
+    void machineRebootsOnceForEachOperation() throws Exception {
+        server = false;
+        dies = true;
+        assertThrows(IOException.class, () -> run(RestartKind.REBOOT, "a"));
+        dies = false;
+
+        run(RestartKind.REBOOT, "a");
+        assertEquals(1, boot);
+
+        run(RestartKind.REBOOT, "b");
+        assertEquals(2, boot);
+    }
+
+    @Test
+    void statusOfThePreviousAgentDoesNotCount() {
+        var ready =
+                JsonMapper.shared()
+                        .createObjectNode()
+                        .put("status", "True")
+                        .put("lastHeartbeatTime", "2026-01-01T00:00:10Z");
+        Instant reported = Instant.parse("2026-01-01T00:00:10.500Z");
+
+        assertTrue(HealthWait.findNodeProblem(ready, reported.plusSeconds(1), true).isPresent());
+        assertTrue(HealthWait.findNodeProblem(ready, reported, true).isEmpty());
+        assertTrue(
+                HealthWait.findNodeProblem(ready.put("status", "False"), reported, true)
+                        .isPresent());
+    }
+
+    @Override
+    public Optional<Claim> claim(Task.Place place, String machine) {
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean report(Report report) {
+        return confirmed;
+    }
+
+    @Override
+    public String name() {
+        return "m";
+    }
+
+    @Override
+    public Optional<Path> serverConfig() {
+        return Optional.of(directory).filter(_ -> server);
+    }
+
+    @Override
+    public boolean hasAgent() {
+        return false;
+    }
+
+    @Override
+    public boolean hasKubelet() {
+        return false;
+    }
+
+    @Override
+    public Optional<Path> localCluster() {
+        return Optional.empty();
+    }
+
+    @Override
+    public RunnerFiles files() {
+        return new RunnerFiles(directory, new ProcessFile(directory.resolve("pid")));
+    }
+
+    @Override
+    public HttpTransportConfig find() throws IOException {
+        throw new IOException("no cluster");
+    }
+
+    @Override
+    public StatusReader openStatus() throws IOException {
+        throw new IOException("no cluster");
+    }
+
+    @Override
+    public void restart(Service service) throws IOException {
+        calls.add("restart " + service);
+        running = false;
+        dieIfAsked();
+    }
+
+    @Override
+    public boolean isRunning(Service service) {
+        return running;
+    }
+
+    @Override
+    public String logTail(Service service) {
+        return "bad key";
+    }
+
+    @Override
+    public void useLauncher(Path launcher) {}
+
+    @Override
+    public Optional<Boot> findBoot() {
+        return Optional.of(new Boot("boot-" + boot, Instant.EPOCH));
+    }
+
+    @Override
+    public void requireRebootable() {}
+
+    @Override
+    public void reboot() throws IOException {
+        boot++;
+        dieIfAsked();
+    }
+
+    private void dieIfAsked() throws IOException {
+        if (dies) {
+            throw new IOException("the runner was killed");
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.trireme.deploy.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.install.MachineFiles;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The start of a runner on a machine with systemd, below a temporary root. */
+final class RunnerStartersTest {
+    private static final String UNIT = "trireme-operation.path";
+
+    private MachineFiles files;
+    private Path units;
+
+    @BeforeEach
+    void prepare(@TempDir Path root) throws IOException {
+        files = new MachineFiles(root);
+        units = root.resolve("etc/systemd/system");
+        Files.createDirectories(units.resolve("multi-user.target.wants"));
+        Files.createDirectories(root.resolve("run/systemd/system"));
+        Files.createDirectories(files.serverTrigger().getParent());
+    }
+
+    private void start(boolean standard) throws IOException {
+        new RunnerStarters.Installed(files, files.serverTrigger(), standard).start("m");
+    }
+
+    private void assertDeclines(boolean standard, String text) {
+        String message = assertThrows(ConfigException.class, () -> start(standard)).getMessage();
+        assertTrue(message.contains(text), message);
+        assertFalse(Files.exists(files.serverTrigger()));
+    }
+
+    @Test
+    void serverWritesAnEmptyTrigger() throws IOException {
+        Files.createFile(units.resolve("multi-user.target.wants").resolve(UNIT));
+
+        start(true);
+
+        assertEquals(0, Files.size(files.serverTrigger()));
+    }
+
+    @Test
+    void machineWithoutTheUnitsSaysWhatToDo() throws IOException {
+        assertDeclines(true, "sudo trireme operation enable");
+        assertDeclines(false, "started by hand");
+
+        Files.createSymbolicLink(units.resolve(UNIT), Path.of("/dev/null"));
+        assertDeclines(true, "is masked");
+    }
+
+    @Test
+    void unitsNameTheFilesThatTheCodeWrites() throws IOException {
+        MachineFiles system = MachineFiles.SYSTEM;
+        Path resume = RunnerFiles.of(system).resume();
+        var lines = Files.readAllLines(Path.of("three-nodes", UNIT));
+
+        assertTrue(lines.contains("PathChanged=" + system.serverTrigger()));
+        assertTrue(lines.contains("PathChanged=" + system.agentTrigger()));
+        assertTrue(lines.contains("PathExists=" + resume));
+        assertTrue(
+                Files.readString(Path.of("three-nodes/trireme-operation.service"))
+                        .contains("exec /bin/sh " + resume + ";"));
+    }
+}

@@ -1,0 +1,124 @@
+package io.trireme.deploy.operations;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.operations.Progress.Phase;
+import io.trireme.store.memory.InMemoryStore;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+final class TaskNotifierTest implements TaskNotifier.Nodes {
+    private final InMemoryStore store = new InMemoryStore();
+    private final Map<String, String> annotations = new TreeMap<>();
+    private final List<String> started = new ArrayList<>();
+    private Operations operations;
+    private long nanos;
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Override
+    public List<String> annotated() {
+        return List.copyOf(annotations.keySet());
+    }
+
+    @Override
+    public void annotate(String node, Optional<String> value) {
+        annotations.compute(node, (_, _) -> value.orElse(null));
+    }
+
+    private void submit(String machine) throws Exception {
+        Task task = Restarts.ofAgent(machine);
+        var plan =
+                new Plan(
+                        "test", "test", List.of(Step.of("change", task).undoneBy(task)), List.of());
+        operations =
+                new Operations(
+                        store,
+                        "cluster",
+                        OperationSimulation.cluster(),
+                        List.of(OperationSimulation.fixed(plan)),
+                        InstantSource.system());
+        var request = new Operations.Request("test", Map.of(), false);
+        operations.submit(new Operations.Submission("a", request, plan.digest()), "ann");
+    }
+
+    private TaskNotifier notifier(RunnerStarter starter) {
+        return new TaskNotifier(operations, "server-1", starter, this, () -> nanos);
+    }
+
+    @Test
+    void serverStartsItsOwnRunnerOnceInEachPeriod() throws Exception {
+        submit("server-1");
+        var notifier = notifier(started::add);
+
+        notifier.observe(operations.find(), false);
+        notifier.observe(operations.find(), false);
+        assertEquals(List.of("server-1"), started);
+
+        nanos += TaskNotifier.REPEAT.toNanos();
+        notifier.observe(operations.find(), false);
+        assertEquals(List.of("server-1", "server-1"), started);
+    }
+
+    @Test
+    void leaderMarksAWorkerAndItsSuccessorRemovesTheMark() throws Exception {
+        submit("worker-1");
+        var notifier = notifier(started::add);
+        notifier.observe(operations.find(), false);
+        assertEquals(Map.of(), annotations);
+
+        notifier.observe(operations.find(), true);
+        String first = annotations.get("worker-1");
+        nanos += TaskNotifier.REPEAT.toNanos();
+        notifier.observe(operations.find(), true);
+        assertEquals(Set.of("worker-1"), annotations.keySet());
+        assertNotEquals(first, annotations.get("worker-1"));
+
+        operations.control(Operations.Control.ABORT, "ann");
+        notifier(started::add).observe(operations.find(), true);
+        assertEquals(Map.of(), annotations);
+        assertEquals(List.of(), started);
+    }
+
+    @Test
+    void anotherServersNodeIsMarkedOnlyIfThatServerDoesNothing() throws Exception {
+        submit("server-2");
+        var notifier = notifier(started::add);
+
+        notifier.observe(operations.find(), true);
+        assertEquals(Map.of(), annotations);
+
+        nanos += TaskNotifier.REPEAT.toNanos();
+        notifier.observe(operations.find(), true);
+        assertEquals(Set.of("server-2"), annotations.keySet());
+    }
+
+    @Test
+    void machineWithoutARunnerEndsTheOperationAndHasNothingToUndo() throws Exception {
+        submit("server-1");
+
+        notifier(
+                        _ -> {
+                            throw new ConfigException("no unit");
+                        })
+                .observe(operations.find(), false);
+
+        Progress progress = operations.find().orElseThrow().progress();
+        assertEquals(Phase.UNDONE, progress.phase());
+        assertEquals("change: server-1 cannot do this: no unit", progress.cause());
+    }
+}
