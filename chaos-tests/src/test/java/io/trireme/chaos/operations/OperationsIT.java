@@ -34,6 +34,8 @@ import javax.net.ssl.SSLContext;
 final class OperationsIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String ROUTE = "/trireme/v1/operations";
+    private static final String PLAN =
+            "{'kind':'%s','parameters':{'names':%s},'allowDowntime':false}";
 
     @Test
     void restartOutlivesItsCommandAndAPauseAndLosesNoWrite(RunningCluster cluster)
@@ -48,7 +50,9 @@ final class OperationsIT {
             }
             assertEquals(200, post(cluster, cluster.adminTls(), "/control", "{'control':'PAUSE'}"));
             assertPrints("operation in progress: restart of 2 machines", cluster.trireme("status"));
-            assertPrints("one operation runs at a time", cluster.trireme("restart", "--yes"));
+            assertEquals(
+                    409,
+                    post(cluster, cluster.adminTls(), "/plan", PLAN.formatted("restart", "''")));
 
             assertPrints("finished", cluster.trireme("operation resume").requireSuccess());
 
@@ -122,11 +126,9 @@ final class OperationsIT {
                 assertEquals(400, post(cluster, admin, path, body), path + " " + body);
             }
         }
-        String request = "{'kind':'%s','parameters':{'names':%s},'allowDowntime':false}";
-        assertEquals(400, post(cluster, admin, "/plan", request.formatted("restart", "null")));
-        assertEquals(409, post(cluster, admin, "/plan", request.formatted("other", "''")));
-        assertEquals(
-                409, post(cluster, admin, "/plan", request.formatted("restart", "'hollow-1'")));
+        assertEquals(400, post(cluster, admin, "/plan", PLAN.formatted("restart", "null")));
+        assertEquals(409, post(cluster, admin, "/plan", PLAN.formatted("other", "''")));
+        assertEquals(409, post(cluster, admin, "/plan", PLAN.formatted("restart", "'hollow-1'")));
     }
 
     private static void assertPrints(String text, Result result) {
