@@ -7,7 +7,9 @@ import io.trireme.chaos.history.Workload;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +18,7 @@ import java.util.Map;
 /** The duration of a rolling operation on a local cluster, and its cost to clients that write. */
 public final class OperationCost {
     private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration SLOW = Duration.ofMillis(500);
 
     private OperationCost() {}
 
@@ -42,6 +45,7 @@ public final class OperationCost {
                     }
                     durations.add((System.nanoTime() - start) / 1e9);
                     pauses.add(workload.longestWriteGap(start).toNanos() / 1e9);
+                    printSlowWrites(workload);
                     List<String> broken = workload.judge().violations();
                     broken.forEach(System.out::println);
                     violations.add((double) broken.size());
@@ -54,6 +58,7 @@ public final class OperationCost {
                         pauses.getLast(),
                         Machine.load());
             }
+            cluster.copyLogs(Path.of("benchmarks/target/operations-logs"));
         }
         System.out.println(Measurement.HEADER);
         System.out.println(new Measurement("`trireme " + line + "`", "s", 300, durations).row());
@@ -61,5 +66,16 @@ public final class OperationCost {
         System.out.println(
                 new Measurement("lost writes, stale reads and watch gaps", "", 1, violations)
                         .row());
+    }
+
+    /** With the time of day, to be found in the servers' logs. */
+    private static void printSlowWrites(Workload workload) {
+        for (var write : workload.answeredWrites()) {
+            long millis = (write.endNanos() - write.startNanos()) / 1_000_000;
+            if (millis > SLOW.toMillis()) {
+                Instant sent = Instant.now().minusNanos(System.nanoTime() - write.startNanos());
+                System.out.println("a write at " + sent + " took " + millis + " ms");
+            }
+        }
     }
 }

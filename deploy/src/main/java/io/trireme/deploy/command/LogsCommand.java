@@ -49,7 +49,11 @@ public final class LogsCommand implements Callable<Integer> {
             command.add("-F");
         }
         for (String name : selected(cluster)) {
-            if (!cluster.processes().names().contains(name)) {
+            boolean runner =
+                    cluster.processes().machines().stream()
+                            .map(ClusterProcesses::runnerOf)
+                            .anyMatch(name::equals);
+            if (!runner && !cluster.processes().names().contains(name)) {
                 throw new ConfigException(
                         "no process \"" + name + "\"; there are " + cluster.processes().names());
             }

@@ -104,7 +104,7 @@ record ManagedHost(Platform platform, InstantSource clock) implements Host, Host
             throw new TaskFailedException(name() + " has no agent that Trireme has set up");
         }
         try (var wait = new HealthWait(platform, attempt, true)) {
-            boolean requireReady = !wait.isNodeNotReady();
+            boolean requireReady = platform.hasKubelet() && !wait.isNodeNotReady();
             platform.restart(Service.AGENT);
             wait.awaitAgent(clock.instant(), requireReady);
         }
