@@ -43,7 +43,9 @@ public final class AgentCommand implements Callable<Integer> {
             AgentConfig config = options.config();
             requireRoot(config, new UnixSystem().getUid());
             var agent = Agent.open(config, InstantSource.system(), new SecureRandom());
-            AgentHints.follow(agent.context(), config.dataDirectory());
+            var node = agent.context();
+            AgentHints.follow(
+                    node.nodeName(), node.client(), node.informers(), config.dataDirectory());
             Foreground.run(agent);
             return 0;
         } catch (AgentConfigException e) {

@@ -5,13 +5,13 @@ import io.trireme.client.ApiCall;
 import io.trireme.client.ApiClient;
 import io.trireme.client.informer.EventHandler;
 import io.trireme.client.informer.InformerOptions;
+import io.trireme.client.informer.SharedInformers;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.install.InstalledServices;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.operations.OperationRoutes;
 import io.trireme.deploy.operations.RunnerStarter;
 import io.trireme.deploy.operations.TaskNotifier;
-import io.trireme.node.NodeContext;
 import io.trireme.node.linux.Commands;
 
 import org.slf4j.Logger;
@@ -35,17 +35,18 @@ public final class AgentHints implements EventHandler<Node> {
     private final ApiClient client;
     private final Path dataDirectory;
 
-    private AgentHints(NodeContext context, Path dataDirectory) {
-        this.node = context.nodeName();
-        this.client = context.client();
+    private AgentHints(String node, ApiClient client, Path dataDirectory) {
+        this.node = node;
+        this.client = client;
         this.dataDirectory = dataDirectory;
     }
 
     /** It shares the kubelet's informer, and has no thread while nothing happens. */
-    public static void follow(NodeContext context, Path dataDirectory) {
-        context.informers()
-                .informer(Node.class, InformerOptions.fields("metadata.name=" + context.nodeName()))
-                .addHandler(new AgentHints(context, dataDirectory));
+    public static void follow(
+            String node, ApiClient client, SharedInformers informers, Path dataDirectory) {
+        informers
+                .informer(Node.class, InformerOptions.fields("metadata.name=" + node))
+                .addHandler(new AgentHints(node, client, dataDirectory));
         MachineFiles files = MachineFiles.SYSTEM;
         if (files.isInstalled()
                 && dataDirectory.equals(files.agentData())

@@ -58,6 +58,7 @@ public final class MachineBundle {
         items.addAll(HostItems.network("host", List.of()));
         if (systemd) {
             items.add(journal("containerd", "--unit=containerd.service"));
+            items.add(journal("operation", "--unit=trireme-operation.service"));
             items.add(journal("kernel", "--dmesg"));
         }
     }

@@ -86,7 +86,7 @@ public final class TaskNotifier implements OperationLoops.Observer {
         } else {
             notifyIfDue(operation.get(), machine.get(), leader);
         }
-        if (leader && operation.isPresent()) {
+        if (leader) {
             removeAnnotationsExcept(machine);
         } else {
             swept = false;

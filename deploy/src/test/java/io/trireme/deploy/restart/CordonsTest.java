@@ -1,0 +1,192 @@
+package io.trireme.deploy.restart;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.apiserver.User;
+import io.trireme.apiserver.registry.TestRegistry;
+import io.trireme.client.ApiCall;
+import io.trireme.client.ApiClient;
+import io.trireme.client.ApiClientException;
+import io.trireme.deploy.loopback.LoopbackTransport;
+import io.trireme.deploy.operations.Attempt;
+import io.trireme.deploy.operations.ClusterState.Machine;
+import io.trireme.deploy.operations.FixedCluster;
+import io.trireme.deploy.operations.Operations;
+import io.trireme.deploy.operations.Task;
+import io.trireme.deploy.operations.Task.Place;
+import io.trireme.deploy.operations.TaskFailedException;
+import io.trireme.deploy.operations.TaskSource;
+import io.trireme.deploy.operations.TaskSource.Claim;
+import io.trireme.deploy.operations.TaskSource.Report;
+import io.trireme.deploy.operations.TaskSource.Result;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The drain and the uncordon of a reboot, with real claims, against a registry in memory. */
+final class CordonsTest {
+    private final TestRegistry registry = TestRegistry.withBootstrapRoles(InstantSource.system());
+    private final ApiClient api =
+            new ApiClient(
+                    new LoopbackTransport(
+                            registry.handler(),
+                            User.of("ann", "system:masters", User.AUTHENTICATED)));
+    private final Cordons cordons = new Cordons(() -> api);
+    private final List<String> reports = new ArrayList<>();
+    private Operations operations;
+
+    @BeforeEach
+    void startReboot() throws Exception {
+        operations =
+                new Operations(
+                        registry.backingStore(),
+                        "cluster",
+                        new FixedCluster(List.of(new Machine("n", false, true, true))),
+                        List.of(new RestartKind(false, () -> api)),
+                        InstantSource.system());
+        var request = new Operations.Request(RestartKind.NAME, Map.of("reboot", "true"), false);
+        operations.submit(
+                new Operations.Submission("a", request, operations.plan(request).digest()), "ann");
+        Claim check = operations.claim(Place.HOST, "n").orElseThrow();
+        assertTrue(operations.report(new Report("a", check.serial(), Result.DONE, "")));
+    }
+
+    @AfterEach
+    void close() {
+        registry.close();
+    }
+
+    /** An attempt that is aborted at its first report. */
+    private Attempt claim() throws InterruptedException {
+        return new Attempt(
+                operations.claim(Place.CLUSTER, "").orElseThrow(),
+                new TaskSource() {
+                    @Override
+                    public Optional<Claim> claim(Task.Place place, String machine) {
+                        return Optional.empty();
+                    }
+
+                    @Override
+                    public boolean report(Report report) {
+                        reports.add(report.text());
+                        return false;
+                    }
+                });
+    }
+
+    private void send(String method, String path, String body) throws InterruptedException {
+        String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
+        var headers = new TreeMap<>(Map.of("content-type", type));
+        var response =
+                api.call(
+                        new ApiCall(
+                                method, path, headers, body.replace('\'', '"').getBytes(UTF_8)));
+        assertTrue(response.success(), () -> new String(response.body(), UTF_8));
+        registry.catchUp();
+    }
+
+    private void createNode(boolean cordoned) throws InterruptedException {
+        send(
+                "POST",
+                "/api/v1/nodes",
+                "{'metadata':{'name':'n'},'spec':{'unschedulable':" + cordoned + "}}");
+    }
+
+    private void createPod(String name) throws InterruptedException {
+        String pods = "/api/v1/namespaces/shop/pods";
+        send(
+                "POST",
+                pods,
+                "{'metadata':{'name':'%1$s','labels':{'app':'%1$s'}},'spec':{'nodeName':'n','containers':[{'name':'c','image':'i'}]}}"
+                        .formatted(name));
+        send(
+                "PATCH",
+                pods + "/" + name + "/status",
+                "{'status':{'phase':'Running','conditions':[{'type':'Ready','status':'True'}]}}");
+    }
+
+    private Node node() throws InterruptedException {
+        return api.resource(Node.class).require("", "n");
+    }
+
+    private boolean isCordoned() throws InterruptedException {
+        return Boolean.TRUE.equals(node().getSpec().getUnschedulable());
+    }
+
+    private boolean isEvicted(String pod) throws InterruptedException {
+        return api.resource(Pod.class).require("shop", pod).getMetadata().getDeletionTimestamp()
+                != null;
+    }
+
+    @Test
+    void repeatedDrainStillUncordonsAndLeavesNoAnnotation() throws Exception {
+        createNode(false);
+
+        cordons.drain(claim());
+        cordons.drain(claim());
+        assertTrue(isCordoned());
+
+        cordons.uncordon(claim());
+        assertFalse(isCordoned());
+        assertEquals(Map.of(), node().getMetadata().getAnnotations());
+    }
+
+    @Test
+    void nodeThatWasCordonedStaysCordoned() throws Exception {
+        createNode(true);
+
+        cordons.drain(claim());
+        cordons.uncordon(claim());
+
+        assertTrue(isCordoned());
+    }
+
+    @Test
+    void formerLeaderCannotCordon() throws Exception {
+        createNode(false);
+        Attempt former = claim();
+        var _ = claim();
+
+        assertThrows(ApiClientException.class, () -> cordons.drain(former));
+        assertFalse(isCordoned());
+    }
+
+    @Test
+    void budgetHoldsItsPodAndAnAbortEndsTheDrain() throws Exception {
+        createNode(false);
+        send("POST", "/api/v1/namespaces", "{'metadata':{'name':'shop'}}");
+        send("POST", "/api/v1/namespaces/shop/serviceaccounts", "{'metadata':{'name':'default'}}");
+        createPod("db");
+        createPod("web");
+        String budgets = "/apis/policy/v1/namespaces/shop/poddisruptionbudgets";
+        send(
+                "POST",
+                budgets,
+                "{'metadata':{'name':'db'},'spec':{'minAvailable':1,'selector':{'matchLabels':{'app':'db'}}}}");
+        send(
+                "PATCH",
+                budgets + "/db/status",
+                "{'status':{'observedGeneration':1,'currentHealthy':1,'desiredHealthy':1,'expectedPods':1}}");
+
+        assertThrows(TaskFailedException.class, () -> cordons.drain(claim()));
+
+        assertTrue(isEvicted("web"));
+        assertFalse(isEvicted("db"));
+        assertTrue(reports.getFirst().contains("disruption budget"), reports::toString);
+    }
+}
