@@ -147,15 +147,21 @@ public final class Runner {
         }
     }
 
+    private static String resumeScript() {
+        return resumeScript(
+                Path.of(System.getProperty("java.home"), "bin", "java"),
+                ManagementFactory.getRuntimeMXBean().getInputArguments(),
+                System.getProperty("java.class.path"),
+                InstalledServices.launcher());
+    }
+
     /** The installed build may be one that cannot start. It is used only if this one is gone. */
-    private String resumeScript() {
-        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        String classPath = System.getProperty("java.class.path");
+    static String resumeScript(Path java, List<String> options, String classPath, Path launcher) {
         var own = new ArrayList<>(List.of(java.toString()));
-        own.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        own.addAll(options);
         own.addAll(List.of("-cp", classPath, "io.trireme.deploy.Trireme"));
         own.addAll(RunnerStarters.COMMAND);
-        var installed = new ArrayList<>(List.of(InstalledServices.launcher().toString()));
+        var installed = new ArrayList<>(List.of(launcher.toString()));
         installed.addAll(RunnerStarters.COMMAND);
         var needed = new ArrayList<>(List.of(java.toString()));
         needed.addAll(List.of(classPath.split(":")));
