@@ -1,5 +1,6 @@
 package io.trireme.deploy;
 
+import io.trireme.deploy.command.AddonCommand;
 import io.trireme.deploy.command.AgentCommand;
 import io.trireme.deploy.command.ArchiveCommand;
 import io.trireme.deploy.command.BalancerCommand;
@@ -69,6 +70,7 @@ import java.util.Arrays;
             LogsCommand.class,
             SupportBundleCommand.class,
             ImageCommand.class,
+            AddonCommand.class,
             StoreCommand.class,
             ImportCommand.class,
             UpgradeCommand.class,

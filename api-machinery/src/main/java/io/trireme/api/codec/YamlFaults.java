@@ -15,6 +15,19 @@ final class YamlFaults {
         return "yaml: " + where + problem(fault);
     }
 
+    /** Names the line that an editor shows. What is never closed is reported where it begins. */
+    static String describeExactly(MarkedYAMLException fault) {
+        Mark mark = fault.getProblemMark();
+        boolean unclosed =
+                mark == null
+                        || atEnd(mark)
+                        || String.valueOf(fault.getProblem()).startsWith("could not find expected");
+        if (unclosed && fault.getContextMark() != null) {
+            mark = fault.getContextMark();
+        }
+        return "line " + (mark == null ? 1 : mark.getLine() + 1) + ": " + problem(fault);
+    }
+
     /** The line of the context, else of the problem; faults on the first line name none. */
     private static int line(MarkedYAMLException fault, boolean scanner) {
         Mark context = fault.getContextMark();

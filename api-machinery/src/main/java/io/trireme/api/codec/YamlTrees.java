@@ -14,6 +14,7 @@ import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.events.SequenceStartEvent;
 import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
 
 import tools.jackson.databind.JsonNode;
@@ -22,11 +23,14 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 
 /**
  * YAML 1.1 to a JSON tree. The values of aliases are copied, up to {@link #ALIASED_NODES_MAX} in a
@@ -47,6 +51,7 @@ public final class YamlTrees {
     private final StrictErrors duplicates = new StrictErrors();
     private final Map<String, Built> anchors = new HashMap<>();
     private final Set<String> open = new HashSet<>();
+    private ObjIntConsumer<ObjectNode> mappings = (_, _) -> {};
     private int nodes;
     private int aliasedNodes;
 
@@ -79,6 +84,48 @@ public final class YamlTrees {
      */
     public static ParsedTree parseFile(byte[] file) {
         return read(TextFiles.decode(file), YamlTrees::onlyDocument);
+    }
+
+    /**
+     * Reads all documents of a file of manifests. Each is a mapping; empty ones are skipped. A key
+     * that is given twice is an error, since it usually means that a {@code ---} is missing.
+     *
+     * @param lines receives each mapping, at any depth, with its first line
+     * @throws ApiStatusException 400, with a message that begins with {@code line N: }
+     */
+    public static List<ObjectNode> parseAll(String text, ObjIntConsumer<ObjectNode> lines) {
+        YamlTrees trees = new YamlTrees(YamlTabs.toSpaces(text));
+        trees.mappings = lines;
+        var documents = new ArrayList<ObjectNode>();
+        int line = 1;
+        try {
+            trees.parser.getEvent();
+            while (!trees.parser.checkEvent(Event.ID.StreamEnd)) {
+                trees.parser.getEvent();
+                line = trees.parser.peekEvent().getStartMark().getLine() + 1;
+                JsonNode value = trees.value(trees.parser.getEvent(), 0);
+                trees.parser.getEvent();
+                if (!trees.duplicates.list().isEmpty()) {
+                    throw malformed(trees.duplicates.list().getFirst());
+                } else if (value instanceof ObjectNode document) {
+                    documents.add(document);
+                } else if (!value.isNull()) {
+                    throw malformed("the document is not a mapping");
+                }
+            }
+            return documents;
+        } catch (MarkedYAMLException refused) {
+            throw Json.malformed(YamlFaults.describeExactly(refused));
+        } catch (ReaderException refused) {
+            int first = text.indexOf(refused.getCodePoint());
+            throw Json.malformed(
+                    "line %d: control characters are not allowed"
+                            .formatted(text.substring(0, first + 1).lines().count()));
+        } catch (ApiStatusException refused) {
+            String reason = refused.getMessage().replaceFirst("^yaml: ", "");
+            throw Json.malformed(
+                    reason.startsWith("line ") ? reason : "line " + line + ": " + reason);
+        }
     }
 
     private static ParsedTree read(String text, Function<YamlTrees, JsonNode> document) {
@@ -147,6 +194,9 @@ public final class YamlTrees {
                     case MappingStartEvent _ -> mapping(depth);
                     default -> throw new IllegalStateException("event " + event);
                 };
+        if (value instanceof ObjectNode mapping) {
+            mappings.accept(mapping, event.getStartMark().getLine() + 1);
+        }
         if (anchor != null) {
             open.remove(anchor);
             anchors.put(anchor, new Built(value, nodes - before));

@@ -57,6 +57,7 @@ public final class InitCommand implements Callable<Integer> {
 
     @Mixin private RestoreSource source;
     @Mixin private InitImport imported;
+    @Mixin private InitAddons addons;
     @Mixin private MachineRun run;
 
     private record Report(
@@ -75,6 +76,7 @@ public final class InitCommand implements Callable<Integer> {
                     spec.commandLine(), "pass --restore and --recovery-key together");
         }
         imported.requireValid();
+        addons.read();
         if (from == null) {
             if (source.hasPoint()) {
                 throw new ParameterException(
@@ -136,6 +138,7 @@ public final class InitCommand implements Callable<Integer> {
                             "\nCopy "
                                     + MachineFiles.SYSTEM.recoveryKey()
                                     + " to a safe place off this machine: a restore from the backups needs it.");
+                    addons.submit(MachineFiles.SYSTEM.serverConfig(), run::say);
                     return new Report(
                             own.name(),
                             own.address(),

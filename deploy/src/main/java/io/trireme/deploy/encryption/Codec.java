@@ -63,7 +63,7 @@ final class Codec {
                 .forEach(missing::add);
         this.protectedPrefixes =
                 Stream.concat(
-                                Stream.of(Rule.SECRETS),
+                                Stream.of(Rule.SECRETS, Rule.LIKE_SECRETS),
                                 Stream.concat(keyring.rules().stream(), config.rules().stream())
                                         .map(Rule::prefix))
                         .distinct()
@@ -104,8 +104,9 @@ final class Codec {
      * @throws StoreException.Unavailable if this server lacks its key
      */
     Optional<Provider> findWriter(Bytes key) {
+        Bytes ruled = key.startsWith(Rule.LIKE_SECRETS) ? Rule.SECRETS : key;
         for (Writer writer : writers) {
-            if (key.startsWith(writer.prefix())) {
+            if (ruled.startsWith(writer.prefix())) {
                 Provider provider = providers.get(writer.provider());
                 if (provider == null && !writer.provider().equals(Rule.IDENTITY)) {
                     throw new StoreException.Unavailable(

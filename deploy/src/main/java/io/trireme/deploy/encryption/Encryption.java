@@ -20,6 +20,12 @@ import java.util.concurrent.TimeUnit;
 
 /** A server's encryption at rest: the encrypting view of its store, and the loop that rotates. */
 public final class Encryption implements AutoCloseable {
+    /**
+     * The prefix of keys that are encrypted and rotated with the Secrets, but that the API does not
+     * serve. The rest of such a key has no slash, and its value is a JSON object.
+     */
+    public static final String LIKE_SECRETS = "/registry/core/secrets:";
+
     private static final Logger log = LoggerFactory.getLogger(Encryption.class);
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final Duration BRIEF = Duration.ofMillis(50);

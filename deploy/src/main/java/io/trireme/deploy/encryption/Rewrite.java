@@ -59,10 +59,9 @@ record Rewrite(Store store, Codec codec) {
     }
 
     private KeyRange range() {
-        return KeyRange.prefix(
-                codec.keyring().configuredKeys().isEmpty()
-                        ? Rule.SECRETS
-                        : Bytes.utf8(StorageKeys.ROOT));
+        return codec.keyring().configuredKeys().isEmpty()
+                ? new KeyRange(Rule.SECRETS, Rule.LIKE_SECRETS.prefixEnd())
+                : KeyRange.prefix(Bytes.utf8(StorageKeys.ROOT));
     }
 
     private Operation write(KeyValue entry, Bytes plain) {

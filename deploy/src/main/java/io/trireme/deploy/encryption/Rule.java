@@ -14,6 +14,9 @@ public record Rule(String resource, String provider) {
     static final String IDENTITY = "identity";
     static final Bytes SECRETS = new Rule("secrets", IDENTITY).prefix();
 
+    /** Keys that hold no API objects, and are encrypted as Secrets are. They sort after those. */
+    static final Bytes LIKE_SECRETS = Bytes.utf8(Encryption.LIKE_SECRETS);
+
     /** The prefix of the storage keys that this rule covers. */
     Bytes prefix() {
         int dot = resource.indexOf('.');

@@ -4,6 +4,8 @@ import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.registry.ResourceApi;
 import io.trireme.client.ApiClient;
+import io.trireme.deploy.addons.AddonRoutes;
+import io.trireme.deploy.addons.Addons;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ServerConfig;
@@ -34,6 +36,7 @@ final class OperationWiring {
 
     private final Parts parts;
     private final Operations operations;
+    private final Addons addons;
     private final List<OperationLoops.Observer> observers = new ArrayList<>();
     private final List<UnaryOperator<ApiHandler>> routes = new ArrayList<>();
 
@@ -64,6 +67,15 @@ final class OperationWiring {
                         parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
         routes.add(new OperationRoutes(operations)::before);
         parts.monitor().extendDocuments(this::describe);
+        addons =
+                new Addons(
+                        parts.encryption().store(),
+                        parts.resources().reader(),
+                        parts.resources().catalog(),
+                        parts.admin(),
+                        parts.config().network().loadBalancerPool());
+        routes.add(new AddonRoutes(addons, parts.resources().authorizer())::before);
+        parts.monitor().extendDocuments(addons::addWarnings);
     }
 
     private void describe(ObjectNode cluster) {
@@ -87,6 +99,10 @@ final class OperationWiring {
             all = route.apply(all);
         }
         return all;
+    }
+
+    AutoCloseable startAddons(BooleanSupplier leads) {
+        return addons.start(leads);
     }
 
     AutoCloseable start(BooleanSupplier leads) {

@@ -307,6 +307,7 @@ public final class Server implements AutoCloseable {
                                                 resources::excludeEndpoints),
                                 () -> ResourceMetrics.start(metricsServer, api, store),
                                 () -> operations.start(leadsLog),
+                                () -> operations.startAddons(leadsLog),
                                 // Last, so that it is the first to stop: others wait for its
                                 // leases.
                                 () ->

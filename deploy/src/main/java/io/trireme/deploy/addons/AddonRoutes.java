@@ -1,0 +1,61 @@
+package io.trireme.deploy.addons;
+
+import io.trireme.api.status.ApiStatus;
+import io.trireme.api.status.ApiStatusException;
+import io.trireme.apiserver.ApiHandler;
+import io.trireme.apiserver.ApiRequest;
+import io.trireme.apiserver.User;
+import io.trireme.apiserver.rbac.Attributes;
+import io.trireme.apiserver.rbac.Authorizer;
+import io.trireme.deploy.operations.JsonRoute;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The routes of add-ons. Beside the right to the path, a caller needs every verb on every resource:
+ * the controller applies as an administrator, and its errors may quote a Secret.
+ */
+public record AddonRoutes(Addons addons, Authorizer authorizer) {
+    /**
+     * GET returns the {@link Listing}. So does POST, after it has stored a {@link
+     * Change.Submission}.
+     */
+    public static final String ADDONS = "/trireme/v1/addons";
+
+    /** POST returns the {@link Change.Plan} of a {@link Change}, and changes nothing. */
+    public static final String PLAN = ADDONS + "/plan";
+
+    /** All add-ons, by name. */
+    public record Listing(List<AddonStatus> addons) {}
+
+    /** Serves these routes, and passes other requests on. */
+    public ApiHandler before(ApiHandler others) {
+        return (request, info, user) ->
+                switch (request.path()) {
+                    case ADDONS, PLAN -> JsonRoute.reply(() -> handle(request, user));
+                    default -> others.handle(request, info, user);
+                };
+    }
+
+    private Object handle(ApiRequest request, User user) throws IOException, InterruptedException {
+        var everything = new Attributes(user, "*", true, "", "*", "*", "", "", "");
+        if (!authorizer.decide(everything).allowed()) {
+            throw new ApiStatusException(
+                    ApiStatus.bare(
+                            403,
+                            "Forbidden",
+                            "add-ons need a cluster administrator, and \"%s\" is not one"
+                                    .formatted(user.name())));
+        }
+        return switch (request.method() + " " + request.path()) {
+            case "GET " + ADDONS -> new Listing(addons.list());
+            case "POST " + PLAN -> addons.plan(JsonRoute.body(request, Change.class));
+            case "POST " + ADDONS -> {
+                addons.submit(JsonRoute.body(request, Change.Submission.class), user.name());
+                yield new Listing(addons.list());
+            }
+            default -> throw new ApiStatusException(ApiStatus.methodNotAllowed());
+        };
+    }
+}

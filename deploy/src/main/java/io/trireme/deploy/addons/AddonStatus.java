@@ -1,0 +1,68 @@
+package io.trireme.deploy.addons;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * An add-on as {@code trireme addon list} shows it.
+ *
+ * @param source the file or directory that was added, or {@code built-in}
+ * @param version changes with every change of the add-on
+ * @param objects the number of objects in its inventory
+ * @param findings the worst first
+ * @param kept objects that have left the manifests, and that only {@code --delete-data} deletes
+ * @param options of a built-in add-on
+ */
+public record AddonStatus(
+        String name,
+        String source,
+        String version,
+        Phase phase,
+        int objects,
+        List<Finding> findings,
+        List<String> kept,
+        Map<String, String> options) {
+    /** The state of an add-on or of one object, the worst first. */
+    public enum Phase {
+        FAILED,
+        PROGRESSING,
+        REMOVING,
+        HEALTHY
+    }
+
+    /**
+     * An error, a reason to wait, or a remark on a healthy object.
+     *
+     * @param file empty, with line 0, if it is not about a manifest
+     */
+    public record Finding(Phase phase, String file, int line, String object, String message) {
+        private static final int MESSAGE_LENGTH_MAX = 1_000;
+
+        /** A message may quote a manifest or a webhook, so it is cut to one plain line. */
+        public Finding {
+            message = message.replaceAll("[\\p{Cc}\\s]+", " ").strip();
+            if (message.length() > MESSAGE_LENGTH_MAX) {
+                message = message.substring(0, MESSAGE_LENGTH_MAX - 3) + "...";
+            }
+        }
+
+        static Finding of(Manifest manifest, ObjectRef object, Health health) {
+            return new Finding(
+                    health.phase(),
+                    manifest.file(),
+                    manifest.line(),
+                    object.toString(),
+                    health.message());
+        }
+
+        static Finding of(String object, Health health) {
+            return new Finding(health.phase(), "", 0, object, health.message());
+        }
+
+        public String describe() {
+            return (file.isEmpty() ? "" : file + ":" + line + ": ")
+                    + (object.isEmpty() ? "" : object + ": ")
+                    + message;
+        }
+    }
+}

@@ -1,0 +1,273 @@
+package io.trireme.deploy.addons;
+
+import io.trireme.apiserver.registry.cache.StorePages;
+import io.trireme.client.Fence;
+import io.trireme.deploy.addons.AddonStatus.Finding;
+import io.trireme.deploy.addons.AddonStatus.Phase;
+import io.trireme.deploy.addons.Change.Action;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.encryption.Encryption;
+import io.trireme.store.Bytes;
+import io.trireme.store.Compare;
+import io.trireme.store.Consistency;
+import io.trireme.store.KeyRange;
+import io.trireme.store.KeyValue;
+import io.trireme.store.Operation;
+import io.trireme.store.RangeOutcome;
+import io.trireme.store.RangeRequest;
+import io.trireme.store.Revision;
+import io.trireme.store.Store;
+import io.trireme.store.Transaction;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The add-ons' keys in the store. Each add-on has three: its spec and its manifests, which the
+ * operator writes together, and its state, which the leader writes. All are encrypted, since errors
+ * and digests can reveal a Secret too.
+ */
+record AddonStore(Store store) {
+    private static final String PREFIX = Encryption.LIKE_SECRETS + "addons:";
+    private static final String SPEC = PREFIX + "spec:";
+    private static final String MANIFESTS = PREFIX + "manifests:";
+    private static final String STATE = PREFIX + "state:";
+
+    /** Every write that adds to an inventory compares and rewrites this key. */
+    private static final Bytes CLAIMS = Bytes.utf8("/trireme/addons/claims");
+
+    /** No Lease can have this name, so only {@link #takeFence} writes the fence's key. */
+    private static final String FENCE_NAME = "trireme:addons";
+
+    private static final String FENCE_NAMESPACE = "kube-system";
+    private static final Bytes FENCE =
+            Bytes.utf8("/trireme/fences/" + FENCE_NAMESPACE + "/" + FENCE_NAME);
+
+    /**
+     * @param digest of the packed manifests
+     */
+    record Spec(
+            String version,
+            Action action,
+            String source,
+            String digest,
+            Map<String, String> options,
+            boolean deleteData) {
+        /** Stands in for one that no key decrypts, so that it can be replaced or removed. */
+        static final Spec UNREADABLE = new Spec("unreadable", Action.ADD, "", "", Map.of(), false);
+
+        Spec {
+            options = new TreeMap<>(options);
+        }
+
+        boolean removes() {
+            return action == Action.REMOVE || action == Action.FORGET;
+        }
+    }
+
+    /**
+     * An object of an inventory.
+     *
+     * @param digest of the manifest that was last applied; empty before that
+     */
+    record Entry(ObjectRef object, String apiVersion, String digest) {}
+
+    /**
+     * @param version of the spec that the phase and the findings are about
+     * @param contested objects of the manifests that another add-on has
+     */
+    record State(
+            String version,
+            Phase phase,
+            List<Finding> findings,
+            List<Entry> inventory,
+            List<ObjectRef> contested,
+            List<ObjectRef> kept) {
+        static final State NONE =
+                new State("", Phase.PROGRESSING, List.of(), List.of(), List.of(), List.of());
+
+        State withInventory(List<Entry> entries) {
+            return new State(version, phase, findings, entries, contested, kept);
+        }
+    }
+
+    /** A value with the revision that wrote it. */
+    record Stored<T>(T value, Revision revision) {}
+
+    private record Packed(String manifests) {}
+
+    /** Waits until this server has every write that was acknowledged before. */
+    void catchUp() {
+        var _ = find(CLAIMS, Consistency.LINEARIZABLE);
+    }
+
+    /** The specs as this server has them, without waiting for a quorum. */
+    SortedMap<String, Spec> localSpecs() {
+        var specs = new TreeMap<String, Spec>();
+        var all = RangeRequest.of(KeyRange.prefix(Bytes.utf8(SPEC)));
+        for (KeyValue entry : range(all.with(Consistency.SERIALIZABLE))) {
+            specs.put(name(entry, SPEC), decode(entry, Spec.class).orElse(Spec.UNREADABLE));
+        }
+        return specs;
+    }
+
+    Optional<Stored<Spec>> findSpec(String name) {
+        return find(key(SPEC, name), Consistency.LINEARIZABLE)
+                .map(
+                        entry ->
+                                new Stored<>(
+                                        decode(entry, Spec.class).orElse(Spec.UNREADABLE),
+                                        entry.modified()));
+    }
+
+    /** The packed manifests, which are at least as new as a spec that was read before. */
+    String manifests(String name) {
+        return find(key(MANIFESTS, name), Consistency.SERIALIZABLE)
+                .flatMap(entry -> decode(entry, Packed.class))
+                .orElseThrow(
+                        () ->
+                                new ConfigException(
+                                        "the manifests cannot be decrypted; add them again"))
+                .manifests();
+    }
+
+    /** A state that no key decrypts counts as empty, so nothing is pruned by it. */
+    Stored<State> state(String name, Consistency consistency) {
+        return find(key(STATE, name), consistency)
+                .map(
+                        entry ->
+                                new Stored<>(
+                                        decode(entry, State.class).orElse(State.NONE),
+                                        entry.modified()))
+                .orElse(new Stored<>(State.NONE, Revision.ZERO));
+    }
+
+    /** The states of all add-ons but one, with the revision for {@link #claim}. */
+    Stored<SortedMap<String, State>> otherStates(String name) {
+        Revision claims = revision(CLAIMS, Consistency.LINEARIZABLE);
+        var states = new TreeMap<String, State>();
+        StorePages.forEach(
+                store,
+                KeyRange.prefix(Bytes.utf8(STATE)),
+                entry ->
+                        states.put(
+                                name(entry, STATE), decode(entry, State.class).orElse(State.NONE)));
+        states.remove(name);
+        return new Stored<>(states, claims);
+    }
+
+    /**
+     * @param manifests empty for a removal, which deletes them
+     * @return whether the spec still had the given revision
+     */
+    boolean submit(String name, Revision before, Spec spec, String manifests) {
+        var transaction =
+                new Transaction(
+                        List.of(new Compare.ModRevision(key(SPEC, name), before)),
+                        List.of(
+                                put(key(SPEC, name), spec),
+                                spec.removes()
+                                        ? delete(MANIFESTS, name)
+                                        : put(key(MANIFESTS, name), new Packed(manifests))),
+                        List.of());
+        return (spec.removes() ? store.commitOverQuota(transaction) : store.commit(transaction))
+                .succeeded();
+    }
+
+    /** Returns the new revision, or nothing if the fence or the state was no longer current. */
+    Optional<Revision> writeState(Fence fence, String name, Stored<State> next) {
+        return writeState(fence, name, next, Optional.empty());
+    }
+
+    /** As {@link #writeState}, and only if no inventory has grown since {@link #otherStates}. */
+    Optional<Revision> claim(Fence fence, String name, Stored<State> next, Revision claims) {
+        return writeState(fence, name, next, Optional.of(claims));
+    }
+
+    private Optional<Revision> writeState(
+            Fence fence, String name, Stored<State> next, Optional<Revision> claims) {
+        var compares = new ArrayList<Compare>();
+        compares.add(holds(fence));
+        compares.add(new Compare.ModRevision(key(STATE, name), next.revision()));
+        var writes = new ArrayList<Operation>(List.of(put(key(STATE, name), next.value())));
+        claims.ifPresent(
+                revision -> {
+                    compares.add(new Compare.ModRevision(CLAIMS, revision));
+                    writes.add(put(CLAIMS, name));
+                });
+        var outcome = store.commitOverQuota(new Transaction(compares, writes, List.of()));
+        return outcome.succeeded() ? Optional.of(outcome.revision()) : Optional.empty();
+    }
+
+    /** Ends a removal, unless the add-on was added again meanwhile. */
+    boolean erase(Fence fence, String name, Revision spec) {
+        return store.commitOverQuota(
+                        new Transaction(
+                                List.of(
+                                        holds(fence),
+                                        new Compare.ModRevision(key(SPEC, name), spec)),
+                                List.of(delete(SPEC, name), delete(STATE, name)),
+                                List.of()))
+                .succeeded();
+    }
+
+    /** Invalidates every earlier fence. */
+    Fence takeFence() {
+        var outcome =
+                store.commitOverQuota(
+                        new Transaction(List.of(), List.of(put(FENCE, FENCE_NAME)), List.of()));
+        return new Fence(FENCE_NAMESPACE, FENCE_NAME, Long.toString(outcome.revision().value()));
+    }
+
+    boolean isSuperseded(Fence fence) {
+        return revision(FENCE, Consistency.SERIALIZABLE).value() > fence.begin();
+    }
+
+    private static Compare holds(Fence fence) {
+        return new Compare.ModRevision(FENCE, new Revision(fence.begin()));
+    }
+
+    private Revision revision(Bytes key, Consistency consistency) {
+        return find(key, consistency).map(KeyValue::modified).orElse(Revision.ZERO);
+    }
+
+    private Optional<KeyValue> find(Bytes key, Consistency consistency) {
+        return range(RangeRequest.of(key).with(consistency)).stream().findFirst();
+    }
+
+    private List<KeyValue> range(RangeRequest request) {
+        return ((RangeOutcome.Found) store.range(request)).entries();
+    }
+
+    private static Bytes key(String prefix, String name) {
+        return Bytes.utf8(prefix + name);
+    }
+
+    private static String name(KeyValue entry, String prefix) {
+        return entry.key().toUtf8().substring(prefix.length());
+    }
+
+    private static Operation put(Bytes key, Object value) {
+        return new Operation.Put(key, Bytes.wrap(JsonMapper.shared().writeValueAsBytes(value)));
+    }
+
+    private static Operation delete(String prefix, String name) {
+        return new Operation.Delete(KeyRange.single(key(prefix, name)));
+    }
+
+    /** Empty for a value that no key decrypts, which the store has logged. */
+    private static <T> Optional<T> decode(KeyValue entry, Class<T> type) {
+        try {
+            return Optional.of(JsonMapper.shared().readValue(entry.value().array(), type));
+        } catch (JacksonException _) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.trireme.deploy.addons;
+
+import io.trireme.api.GroupVersionKind;
+import io.trireme.api.text.Sha256;
+import io.trireme.deploy.addons.AddonStatus.Phase;
+import io.trireme.deploy.addons.AddonStore.Spec;
+import io.trireme.deploy.addons.AddonSync.OutdatedException;
+import io.trireme.deploy.addons.Change.Action;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.store.StoreException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** The thread that repeats {@link AddonSync} for one add-on, during one term of the leader. */
+final class AddonWorker {
+    private static final Logger log = LoggerFactory.getLogger(AddonWorker.class);
+
+    private static final Duration PAUSE_MIN = Duration.ofMillis(250);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
+
+    /** How long errors such as an unreachable webhook count as progress. */
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private final String name;
+    private final AddonSync.Parts parts;
+    private final Predicate<GroupVersionKind> served;
+    private final Semaphore wakeUps = new Semaphore(0);
+    private final Thread thread;
+    private volatile Spec latest;
+    private volatile boolean stopped;
+    private Optional<Bundle> bundle = Optional.empty();
+    private String version = "";
+    private long errorFreeNanos;
+    private Duration pause = PAUSE_MIN;
+    private Phase logged = Phase.PROGRESSING;
+
+    AddonWorker(AddonSync.Parts parts, Predicate<GroupVersionKind> served, Spec spec) {
+        this.name = parts.ownership().addon();
+        this.parts = parts;
+        this.served = served;
+        this.latest = spec;
+        this.thread = Thread.ofVirtual().name("addon-" + name).unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /** Begins a pass at once if the spec has changed. */
+    void offer(Spec spec) {
+        if (!spec.equals(latest)) {
+            latest = spec;
+            wakeUps.release();
+        }
+    }
+
+    /** Does not wait for the thread: the fence rejects its writes once another has taken over. */
+    void stop() {
+        stopped = true;
+        thread.interrupt();
+    }
+
+    private void run() {
+        try {
+            while (!stopped) {
+                var _ = wakeUps.tryAcquire(attempt().toMillis(), TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException _) {
+            // Stopped.
+        }
+    }
+
+    private Duration attempt() throws InterruptedException {
+        try {
+            return sync(latest);
+        } catch (OutdatedException _) {
+            return PAUSE_MIN;
+        } catch (StoreException e) {
+            // Other parts report a lost quorum and a full store.
+            log.atDebug().addKeyValue("addon", name).setCause(e).log("cannot sync the add-on");
+            return Duration.ofSeconds(1);
+        } catch (RuntimeException e) {
+            if (!stopped) {
+                log.atWarn().addKeyValue("addon", name).setCause(e).log("cannot sync the add-on");
+            }
+            return PAUSE_MAX;
+        }
+    }
+
+    /** Returns the pause before the next pass. */
+    private Duration sync(Spec spec) throws InterruptedException {
+        if (!spec.version().equals(version)) {
+            version = spec.version();
+            bundle = Optional.empty();
+            errorFreeNanos = System.nanoTime();
+            pause = PAUSE_MIN;
+            parts.client().forgetKinds();
+        }
+        boolean patient = System.nanoTime() - errorFreeNanos < PATIENCE.toNanos();
+        var pass = new AddonSync(parts, () -> stopped || !spec.equals(latest), patient);
+        try {
+            if (spec.action() == Action.REMOVE || (!spec.removes() && apply(pass, spec))) {
+                pass.prune(spec.deleteData());
+            }
+        } catch (ConfigException e) {
+            pass.fail(e.getMessage());
+        }
+        if (spec.removes() && pass.phase() == Phase.HEALTHY) {
+            erase(spec);
+            return PAUSE_MAX;
+        }
+        boolean changed = pass.record(version);
+        if (!pass.hasErrors()) {
+            errorFreeNanos = System.nanoTime();
+        }
+        if (changed && pass.phase() != logged) {
+            logged = pass.phase();
+            log.atInfo()
+                    .addKeyValue("addon", name)
+                    .addKeyValue("phase", logged)
+                    .log("add-on changed");
+        }
+        if (pass.phase() == Phase.HEALTHY && !changed) {
+            return PAUSE_MAX;
+        }
+        parts.client().forgetKinds();
+        // An error's message may differ each time, so only progress without errors resets the
+        // pause.
+        pause =
+                changed && !pass.hasErrors()
+                        ? PAUSE_MIN.multipliedBy(2)
+                        : pause.plus(pause.dividedBy(2));
+        pause = pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;
+        return pause;
+    }
+
+    private boolean apply(AddonSync pass, Spec spec) throws InterruptedException {
+        if (bundle.isEmpty()) {
+            String packed = parts.store().manifests(name);
+            if (!spec.equals(Spec.UNREADABLE) && !Sha256.hex(packed).equals(spec.digest())) {
+                throw new OutdatedException();
+            }
+            bundle = Optional.of(Bundle.unpack(packed));
+        }
+        return pass.apply(bundle.get().select(served), bundle.get().namespace());
+    }
+
+    private void erase(Spec spec) {
+        var stored = parts.store().findSpec(name).filter(one -> one.value().equals(spec));
+        if (stored.isEmpty()
+                || !parts.store().erase(parts.fence(), name, stored.get().revision())) {
+            throw new OutdatedException();
+        }
+        log.atInfo().addKeyValue("addon", name).log("add-on removed");
+    }
+}

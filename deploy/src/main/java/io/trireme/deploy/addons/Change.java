@@ -1,0 +1,66 @@
+package io.trireme.deploy.addons;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A request to change one add-on.
+ *
+ * @param source where the manifests came from
+ * @param manifests from {@link ManifestFiles#pack}
+ * @param options of a built-in add-on. A missing one keeps its value, and an empty one is reset
+ * @param deleteData whether pruning may delete CRDs, namespaces, claims and volumes
+ */
+public record Change(
+        String name,
+        Action action,
+        String source,
+        String manifests,
+        Map<String, String> options,
+        boolean deleteData) {
+    /** What to do with the add-on. */
+    public enum Action {
+        ADD,
+        ENABLE,
+        REMOVE,
+        /** Removes the add-on and leaves its objects. */
+        FORGET
+    }
+
+    /**
+     * What a change would do to the cluster's objects.
+     *
+     * @param version of the stored add-on; empty if there is none
+     * @param needed false if the add-on is stored like this already
+     */
+    public record Plan(
+            String version, boolean needed, List<Step> steps, int unchanged, List<String> notes) {}
+
+    /** One line of a plan, such as {@code delete} and {@code secret web/key}. */
+    public record Step(String action, String object, String remark) {}
+
+    /**
+     * A confirmed change. Submitting it again has no effect.
+     *
+     * @param planned the version in the plan
+     * @param version a new UUID
+     */
+    public record Submission(Change change, String planned, String version) {}
+
+    public static Change add(String name, String source, String manifests, boolean deleteData) {
+        return new Change(name, Action.ADD, source, manifests, Map.of(), deleteData);
+    }
+
+    public static Change enable(String name, Map<String, String> options) {
+        return new Change(name, Action.ENABLE, "", "", options, false);
+    }
+
+    public static Change remove(String name, boolean keepObjects, boolean deleteData) {
+        return new Change(
+                name, keepObjects ? Action.FORGET : Action.REMOVE, "", "", Map.of(), deleteData);
+    }
+
+    public boolean removes() {
+        return action == Action.REMOVE || action == Action.FORGET;
+    }
+}

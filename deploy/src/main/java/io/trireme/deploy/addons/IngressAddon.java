@@ -1,0 +1,210 @@
+package io.trireme.deploy.addons;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.api.GroupResource;
+import io.trireme.api.GroupVersionKind;
+import io.trireme.api.names.IpAddress;
+import io.trireme.apiserver.ObjectReader;
+import io.trireme.controllers.loadbalancer.AddressPool;
+import io.trireme.deploy.config.ConfigException;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The built-in add-on {@code ingress}: {@code ingress.yaml} with the operator's options. */
+public final class IngressAddon {
+    public static final String NAME = "ingress";
+    public static final String DEFAULT_IMAGE = "docker.io/library/traefik:v3.7.1";
+
+    public static final String IMAGE = "image";
+    public static final String ADDRESS = "address";
+    public static final String REPLICAS = "replicas";
+
+    /** {@code true} if something other than the pool gives the Service its address. */
+    public static final String EXTERNAL = "external-load-balancer";
+
+    /** The path of the Service, whose status has the address. */
+    public static final String SERVICE = "/api/v1/namespaces/trireme-ingress/services/traefik";
+
+    private static final String FILE = "ingress.yaml";
+    private static final String NAMESPACE = "trireme-ingress";
+    private static final String DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class";
+    private static final String GATEWAY_GROUP = "gateway.networking.k8s.io";
+    private static final List<GroupVersionKind> GATEWAY_KINDS =
+            Stream.of("GatewayClass", "Gateway", "HTTPRoute")
+                    .map(kind -> new GroupVersionKind(GATEWAY_GROUP, "v1", kind))
+                    .toList();
+
+    private final Optional<AddressPool> pool;
+    private final ObjectReader reader;
+
+    IngressAddon(Optional<AddressPool> pool, ObjectReader reader) {
+        this.pool = pool;
+        this.reader = reader;
+    }
+
+    /**
+     * Traefik logs errors without end if it watches kinds that do not exist, so the manifests for
+     * Gateways are the bundle's alternative.
+     *
+     * @throws ConfigException if an option is invalid, or there is no address to be had
+     */
+    Bundle render(Map<String, String> options) {
+        if (!options.getOrDefault(IMAGE, DEFAULT_IMAGE).matches("[A-Za-z0-9][!-~]{0,500}")) {
+            throw new ConfigException("--image must be the name of an image");
+        }
+        if (!options.getOrDefault(REPLICAS, "2").matches("[1-9][0-9]{0,2}")) {
+            throw new ConfigException("--replicas must be between 1 and 999");
+        }
+        requireAddress(options);
+        return new Bundle(
+                NAMESPACE, manifests(options, false), manifests(options, true), GATEWAY_KINDS);
+    }
+
+    List<String> notes(Map<String, String> options) {
+        var notes = new ArrayList<String>();
+        notes.add(
+                "Image %s, %s replicas, address %s."
+                        .formatted(
+                                options.getOrDefault(IMAGE, DEFAULT_IMAGE),
+                                options.getOrDefault(REPLICAS, "2"),
+                                options.getOrDefault(
+                                        ADDRESS,
+                                        isExternal(options)
+                                                ? "from your load balancer"
+                                                : "from the pool")));
+        findOtherDefaultClass()
+                .ifPresent(other -> notes.add("The IngressClass " + other + " stays the default."));
+        return notes;
+    }
+
+    private void requireAddress(Map<String, String> options) {
+        Optional<String> address = Optional.ofNullable(options.get(ADDRESS));
+        if (address.filter(text -> IpAddress.findStrict(text).isEmpty()).isPresent()) {
+            throw new ConfigException("--address must be an IP address");
+        }
+        if (isExternal(options)) {
+            return;
+        }
+        if (pool.isEmpty()) {
+            throw new ConfigException(
+                    """
+                    the ingress needs a floating address, and the cluster has no load-balancer-pool. \
+                    Give it an unused address of the nodes' subnet, and run this command again:
+                      trireme config set load-balancer-pool=%1$s-%1$s
+                    With MetalLB or a cloud's load balancer, pass --external-load-balancer instead."""
+                            .formatted(address.orElse("ADDRESS")));
+        }
+        if (address.isEmpty()) {
+            return;
+        }
+        if (!pool.get().holds(address.get())) {
+            throw new ConfigException(
+                    "%s is not in load-balancer-pool, which has %s"
+                            .formatted(
+                                    address.get(),
+                                    String.join(
+                                            ", ",
+                                            pool.get().spans().stream()
+                                                    .map(
+                                                            span ->
+                                                                    span.first().canonical()
+                                                                            + "-"
+                                                                            + span.last()
+                                                                                    .canonical())
+                                                    .toList())));
+        }
+        for (JsonNode service : reader.list(new GroupResource("", "services"), "")) {
+            if (!isOwn(service)
+                    && service.at("/status/loadBalancer/ingress")
+                            .valueStream()
+                            .map(one -> IpAddress.find(one.path("ip").asString("")))
+                            .anyMatch(IpAddress.find(address.get())::equals)) {
+                throw new ConfigException(
+                        "%s is in use by the Service %s/%s"
+                                .formatted(
+                                        address.get(),
+                                        service.at("/metadata/namespace").asString(""),
+                                        service.at("/metadata/name").asString("")));
+            }
+        }
+    }
+
+    private List<Manifest> manifests(Map<String, String> options, boolean gateways) {
+        var manifests = new ArrayList<Manifest>();
+        for (Manifest manifest : ManifestText.parse(FILE, template())) {
+            ObjectNode object = manifest.tree();
+            switch (manifest.written().kind()) {
+                case "Deployment" -> configure(object, options, gateways);
+                case "Service" -> {
+                    if (options.containsKey(ADDRESS)) {
+                        object.withObject("/spec").put("loadBalancerIP", options.get(ADDRESS));
+                    }
+                }
+                case "IngressClass" ->
+                        object.withObject("/metadata/annotations")
+                                .put(
+                                        DEFAULT_CLASS,
+                                        String.valueOf(findOtherDefaultClass().isEmpty()));
+                default -> {}
+            }
+            if (gateways || !manifest.written().group().equals(GATEWAY_GROUP)) {
+                manifests.add(Manifest.of(FILE, manifest.line(), object));
+            }
+        }
+        return manifests;
+    }
+
+    private static void configure(
+            ObjectNode deployment, Map<String, String> options, boolean gateways) {
+        deployment
+                .withObject("/spec")
+                .put("replicas", Integer.parseInt(options.getOrDefault(REPLICAS, "2")));
+        var container = (ObjectNode) deployment.at("/spec/template/spec/containers/0");
+        container.put("image", options.getOrDefault(IMAGE, DEFAULT_IMAGE));
+        if (!gateways) {
+            container
+                    .withArrayProperty("args")
+                    .removeIf(one -> one.asString().startsWith("--providers.kubernetesGateway"));
+        }
+    }
+
+    private Optional<String> findOtherDefaultClass() {
+        return reader.list(new GroupResource("networking.k8s.io", "ingressclasses"), "").stream()
+                .filter(
+                        one ->
+                                one.at("/metadata/annotations")
+                                        .path(DEFAULT_CLASS)
+                                        .asString("")
+                                        .equals("true"))
+                .map(one -> one.at("/metadata/name").asString(""))
+                .filter(name -> !name.equals("traefik"))
+                .findFirst();
+    }
+
+    private static boolean isOwn(JsonNode object) {
+        return new Ownership(NAME).owns(object);
+    }
+
+    private static boolean isExternal(Map<String, String> options) {
+        return Boolean.parseBoolean(options.get(EXTERNAL));
+    }
+
+    private static String template() {
+        try (InputStream in = IngressAddon.class.getResourceAsStream(FILE)) {
+            return new String(in.readAllBytes(), UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

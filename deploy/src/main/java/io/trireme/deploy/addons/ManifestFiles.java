@@ -1,0 +1,103 @@
+package io.trireme.deploy.addons;
+
+import io.trireme.api.text.TextFiles;
+import io.trireme.deploy.config.ConfigException;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.StreamSupport;
+
+/** The reader of the operator's file or directory. */
+public final class ManifestFiles {
+    private static final String EXTENSION = "(?i)\\.(ya?ml|json)$";
+
+    private final List<Manifest> manifests = new ArrayList<>();
+    private int bytesLeft = Bundle.TEXT_BYTES_MAX;
+
+    private ManifestFiles() {}
+
+    /** The add-on's default name: that of the file without its extension, or of the directory. */
+    public static String name(Path source) {
+        Path last = source.toAbsolutePath().normalize().getFileName();
+        return String.valueOf(last)
+                .replaceFirst(EXTENSION, "")
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("[^a-z0-9]+", "-")
+                .replaceAll("^-|-$", "");
+    }
+
+    /**
+     * Reads a file, or the YAML and JSON files below a directory, except hidden ones.
+     *
+     * @param namespace for the objects that name none
+     * @return the manifests for a {@link Change}
+     * @throws ConfigException with the file and line of what is wrong
+     */
+    public static String pack(Path source, String namespace) throws IOException {
+        if (Files.notExists(source)) {
+            throw new ConfigException(source + " does not exist");
+        }
+        var reader = new ManifestFiles();
+        boolean directory = Files.isDirectory(source);
+        for (Path file : directory ? list(source) : List.of(source)) {
+            try (InputStream in = Files.newInputStream(file)) {
+                reader.read(in, (directory ? source.relativize(file) : file.getFileName()) + "");
+            }
+        }
+        return reader.finish(source.toString(), namespace);
+    }
+
+    /** As {@link #pack(Path, String)}, for the standard input. */
+    public static String pack(InputStream in, String namespace) throws IOException {
+        var reader = new ManifestFiles();
+        reader.read(in, "stdin");
+        return reader.finish("the standard input", namespace);
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (var files = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
+            return files.filter(file -> file.toString().matches("(?s).*" + EXTENSION))
+                    .filter(file -> !Files.isDirectory(file))
+                    .filter(file -> !isHidden(directory.relativize(file)))
+                    .sorted()
+                    .toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private static boolean isHidden(Path relative) {
+        return StreamSupport.stream(relative.spliterator(), false)
+                .anyMatch(part -> part.toString().startsWith("."));
+    }
+
+    private void read(InputStream in, String file) throws IOException {
+        byte[] bytes = in.readNBytes(bytesLeft + 1);
+        bytesLeft -= bytes.length;
+        if (bytesLeft < 0) {
+            throw Bundle.tooLarge();
+        }
+        String text;
+        try {
+            text = TextFiles.decodeStrictly(bytes, file);
+        } catch (IOException e) {
+            throw new ConfigException(e.getMessage(), e);
+        }
+        manifests.addAll(ManifestText.parse(file, text));
+    }
+
+    private String finish(String source, String namespace) {
+        // Without this check, a generator that fails and prints nothing would prune everything.
+        if (manifests.isEmpty()) {
+            throw new ConfigException(source + " holds no objects");
+        }
+        return new Bundle(namespace, manifests, List.of(), List.of()).pack();
+    }
+}

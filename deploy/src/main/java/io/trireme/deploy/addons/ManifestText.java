@@ -1,0 +1,126 @@
+package io.trireme.deploy.addons;
+
+import io.trireme.api.codec.YamlTrees;
+import io.trireme.api.status.ApiStatusException;
+import io.trireme.deploy.config.ConfigException;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+
+/** The parser of one file: YAML documents or JSON objects, any of which may be a List. */
+final class ManifestText {
+    private static final JsonMapper JSON =
+            JsonMapper.builder()
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .build();
+
+    private final String file;
+    private final IdentityHashMap<JsonNode, Integer> lines = new IdentityHashMap<>();
+    private final List<Manifest> manifests = new ArrayList<>();
+
+    private ManifestText(String file) {
+        this.file = file;
+    }
+
+    /**
+     * @throws ConfigException with the file and line
+     */
+    static List<Manifest> parse(String file, String text) {
+        var parser = new ManifestText(file);
+        for (ObjectNode document : parser.documents(text)) {
+            parser.add(document, 1);
+        }
+        return parser.manifests;
+    }
+
+    private List<ObjectNode> documents(String text) {
+        if (text.stripLeading().startsWith("{")) {
+            try {
+                return readJson(text);
+            } catch (JacksonException e) {
+                // Other files may be YAML in flow style.
+                if (file.toLowerCase(Locale.ROOT).endsWith(".json")) {
+                    int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
+                    throw new ConfigException(file + ":" + line + ": " + e.getOriginalMessage(), e);
+                }
+            }
+        }
+        try {
+            return YamlTrees.parseAll(text, lines::put);
+        } catch (ApiStatusException e) {
+            throw new ConfigException(file + ":" + e.getMessage().replaceFirst("^line ", ""), e);
+        }
+    }
+
+    private List<ObjectNode> readJson(String text) {
+        var documents = new ArrayList<ObjectNode>();
+        try (JsonParser parser = JSON.createParser(text)) {
+            while (parser.nextToken() != null) {
+                if (!(value(parser) instanceof ObjectNode document)) {
+                    throw new ConfigException(
+                            "%s:%d: the document is not an object"
+                                    .formatted(file, parser.currentTokenLocation().getLineNr()));
+                }
+                documents.add(document);
+            }
+        }
+        return documents;
+    }
+
+    /** Reads the value at the parser, and notes the lines of a document and its items. */
+    private JsonNode value(JsonParser parser) {
+        if (!parser.isExpectedStartObjectToken()) {
+            return JSON.readTree(parser);
+        }
+        ObjectNode object = JSON.createObjectNode();
+        lines.put(object, parser.currentTokenLocation().getLineNr());
+        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+            if (parser.nextToken() == JsonToken.START_ARRAY && name.equals("items")) {
+                var items = object.putArray(name);
+                while (parser.nextToken() != JsonToken.END_ARRAY) {
+                    items.add(value(parser));
+                }
+            } else {
+                object.set(name, JSON.readTree(parser));
+            }
+        }
+        return object;
+    }
+
+    private void add(ObjectNode object, int outerLine) {
+        int line = lines.getOrDefault(object, outerLine);
+        String kind = object.path("kind").asString("");
+        JsonNode items = object.path("items");
+        if (!kind.equals("List") && !(kind.endsWith("List") && items.isArray())) {
+            if (!object.isEmpty()) {
+                manifests.add(Manifest.of(file, line, object));
+            }
+            return;
+        }
+        if (!items.isArray() && object.hasNonNull("items")) {
+            throw new ConfigException(file + ":" + line + ": items must be a list");
+        }
+        for (JsonNode element : items) {
+            if (!(element instanceof ObjectNode item)) {
+                throw new ConfigException(file + ":" + line + ": each item must be an object");
+            }
+            if (!kind.equals("List") && !item.has("kind")) {
+                item.put("kind", kind.substring(0, kind.length() - "List".length()));
+                item.putIfAbsent("apiVersion", object.get("apiVersion"));
+            }
+            add(item, line);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.trireme.deploy.addons;
+
+import io.trireme.api.GroupResource;
+import io.trireme.apiserver.ObjectReader;
+import io.trireme.deploy.addons.AddonStore.Entry;
+import io.trireme.deploy.addons.AddonStore.State;
+import io.trireme.deploy.addons.DynamicClient.Resource;
+import io.trireme.deploy.addons.Ownership.Decision;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.Map;
+import java.util.Optional;
+
+/** The check of an object that has left the manifests, which the plan and the controller share. */
+record Pruner(Ownership ownership, DynamicClient client, ObjectReader reader) {
+    private static final GroupResource CLAIMS = new GroupResource("", "persistentvolumeclaims");
+
+    record Leftover(Resource resource, JsonNode live, Decision decision) {}
+
+    /** Returns nothing if the object is gone. */
+    Optional<Leftover> inspect(Entry entry, Map<String, State> others, boolean deleteData)
+            throws InterruptedException {
+        ObjectRef object = entry.object();
+        Optional<Resource> resource = client.findInAnyVersion(entry.apiVersion(), object);
+        if (resource.isEmpty()) {
+            return Optional.empty();
+        }
+        return client.find(resource.get(), object)
+                .map(
+                        live ->
+                                new Leftover(
+                                        resource.get(),
+                                        live,
+                                        ownership.planPrune(
+                                                object,
+                                                live,
+                                                others,
+                                                reader.list(CLAIMS, object.namespace()),
+                                                deleteData)));
+    }
+}

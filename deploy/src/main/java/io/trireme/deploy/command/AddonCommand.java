@@ -1,0 +1,216 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.addons.AddonRoutes;
+import io.trireme.deploy.addons.AddonStatus;
+import io.trireme.deploy.addons.Addons;
+import io.trireme.deploy.addons.Change;
+import io.trireme.deploy.addons.IngressAddon;
+import io.trireme.deploy.addons.ManifestFiles;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.status.StatusTable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The commands for add-ons. */
+@Command(
+        name = "addon",
+        description = "Keeps manifests applied to the cluster, and enables the built-in ingress.",
+        mixinStandardHelpOptions = true)
+public final class AddonCommand implements Runnable {
+    private static final String DELETE_DATA =
+            "also delete CRDs, namespaces, claims and volumes, with all that they hold";
+
+    @Spec private CommandSpec spec;
+    @Mixin private RunningCluster cluster;
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(spec.commandLine().getOut());
+    }
+
+    @Command(
+            name = "add",
+            description = {
+                "Stores manifests as an add-on, or replaces those of an add-on, and waits until it is healthy.",
+                "The cluster applies them, repairs changes, and deletes the objects that a later version lacks."
+            },
+            mixinStandardHelpOptions = true)
+    int add(
+            @Parameters(
+                            paramLabel = "FILE|DIR",
+                            description =
+                                    "YAML or JSON, a directory of such files, or - for the standard input")
+                    Path source,
+            @Option(
+                            names = "--name",
+                            paramLabel = "NAME",
+                            description =
+                                    "the add-on's name (default: that of the file or directory)")
+                    Optional<String> name,
+            @Option(
+                            names = {"-n", "--namespace"},
+                            paramLabel = "NAMESPACE",
+                            defaultValue = "default",
+                            description =
+                                    "for the objects that name none (default: ${DEFAULT-VALUE})")
+                    String namespace,
+            @Option(names = "--delete-data", description = "when pruning, " + DELETE_DATA)
+                    boolean deleteData,
+            @Mixin AddonOptions options)
+            throws IOException, InterruptedException {
+        boolean piped = source.toString().equals("-");
+        if (piped && name.isEmpty()) {
+            throw new ConfigException("manifests from the standard input need --name");
+        }
+        String addon = name.orElseGet(() -> ManifestFiles.name(source));
+        Addons.requireValidName(addon);
+        String manifests =
+                piped
+                        ? ManifestFiles.pack(System.in, namespace)
+                        : ManifestFiles.pack(source, namespace);
+        String origin = piped ? "stdin" : source.toAbsolutePath().normalize().toString();
+        return options.run(cluster, Change.add(addon, origin, manifests, deleteData));
+    }
+
+    @Command(
+            name = "list",
+            description = "Prints each add-on's health, and its errors with file and line.",
+            mixinStandardHelpOptions = true)
+    void list(@Mixin ReportFormat output) throws IOException, InterruptedException {
+        PrintWriter out = spec.commandLine().getOut();
+        try (var client = cluster.jsonClient()) {
+            var listing =
+                    OperationWatch.retry(
+                            () -> client.get(AddonRoutes.ADDONS, AddonRoutes.Listing.class));
+            if (output.isJson()) {
+                output.print(out, listing);
+            } else if (listing.addons().isEmpty()) {
+                out.println("The cluster has no add-ons.");
+            } else {
+                print(listing.addons(), out);
+            }
+            out.flush();
+        }
+    }
+
+    private static void print(List<AddonStatus> addons, PrintWriter out) {
+        var rows = new ArrayList<List<String>>();
+        rows.add(List.of("NAME", "STATE", "OBJECTS", "SOURCE"));
+        var details = new ArrayList<String>();
+        for (AddonStatus addon : addons) {
+            String state = addon.phase().name().toLowerCase(Locale.ROOT);
+            rows.add(
+                    List.of(
+                            addon.name(),
+                            state,
+                            Integer.toString(addon.objects()),
+                            addon.source()));
+            addon.findings().forEach(one -> details.add(addon.name() + ": " + one.describe()));
+            addon.kept()
+                    .forEach(
+                            one ->
+                                    details.add(
+                                            addon.name()
+                                                    + ": "
+                                                    + one
+                                                    + " was kept; --delete-data deletes it"));
+        }
+        out.print(StatusTable.table(rows));
+        if (!details.isEmpty()) {
+            out.println();
+            details.forEach(out::println);
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description =
+                    "Deletes an add-on's objects, except those that hold data, and then the add-on.",
+            mixinStandardHelpOptions = true)
+    int remove(
+            @Parameters(paramLabel = "NAME", description = "the add-on") String name,
+            @Option(names = "--delete-data", description = DELETE_DATA) boolean deleteData,
+            @Option(
+                            names = "--keep-objects",
+                            description = "delete no object, and only stop managing them")
+                    boolean keepObjects,
+            @Mixin AddonOptions options)
+            throws IOException, InterruptedException {
+        if (keepObjects && deleteData) {
+            throw new ConfigException("pass --keep-objects or --delete-data, not both");
+        }
+        return options.run(cluster, Change.remove(name, keepObjects, deleteData));
+    }
+
+    @Command(
+            name = "enable",
+            description = {
+                "Enables or updates a built-in add-on, and waits until it is healthy.",
+                "An option that is left out keeps its value, and an empty one returns to its default."
+            },
+            mixinStandardHelpOptions = true)
+    int enable(
+            @Parameters(
+                            paramLabel = "NAME",
+                            description =
+                                    "ingress: Traefik for Ingresses and Gateways, on a floating address")
+                    String name,
+            @Option(
+                            names = "--address",
+                            paramLabel = "IP",
+                            description = "an address of load-balancer-pool (default: a free one)")
+                    Optional<String> address,
+            @Option(
+                            names = "--image",
+                            paramLabel = "IMAGE",
+                            description =
+                                    "Traefik's image (default: " + IngressAddon.DEFAULT_IMAGE + ")")
+                    Optional<String> image,
+            @Option(
+                            names = "--replicas",
+                            paramLabel = "N",
+                            description = "the number of pods (default: 2)")
+                    Optional<String> replicas,
+            @Option(
+                            names = "--external-load-balancer",
+                            negatable = true,
+                            description =
+                                    "MetalLB or a cloud provides the address, so no pool is needed")
+                    Optional<Boolean> external,
+            @Mixin AddonOptions options)
+            throws IOException, InterruptedException {
+        var given = new TreeMap<String, String>();
+        address.ifPresent(value -> given.put(IngressAddon.ADDRESS, value.strip()));
+        image.ifPresent(value -> given.put(IngressAddon.IMAGE, value.strip()));
+        replicas.ifPresent(value -> given.put(IngressAddon.REPLICAS, value.strip()));
+        external.ifPresent(value -> given.put(IngressAddon.EXTERNAL, value ? "true" : ""));
+        return options.run(cluster, Change.enable(name, given));
+    }
+
+    @Command(
+            name = "disable",
+            description = "Removes a built-in add-on, as `remove` does.",
+            mixinStandardHelpOptions = true)
+    int disable(
+            @Parameters(paramLabel = "NAME", description = "the add-on") String name,
+            @Option(names = "--delete-data", description = "also delete its namespace")
+                    boolean deleteData,
+            @Mixin AddonOptions options)
+            throws IOException, InterruptedException {
+        return options.run(cluster, Change.remove(name, false, deleteData));
+    }
+}

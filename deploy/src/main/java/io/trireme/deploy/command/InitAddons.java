@@ -1,0 +1,74 @@
+package io.trireme.deploy.command;
+
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.addons.Addons;
+import io.trireme.deploy.addons.Change;
+import io.trireme.deploy.addons.ManifestFiles;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.operations.JsonClient;
+import io.trireme.deploy.pki.ClusterPki;
+
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** {@code init --addon}. It does not wait for health, which may need machines that join later. */
+final class InitAddons {
+    @Option(
+            names = "--addon",
+            paramLabel = "FILE|DIR",
+            description = "manifests to keep applied, as with `trireme addon add`; may be repeated")
+    private List<Path> sources = new ArrayList<>();
+
+    private final Map<String, Change> changes = new LinkedHashMap<>();
+
+    /** Call it before the machine is changed, so that a wrong file leaves nothing behind. */
+    void read() throws IOException {
+        for (Path source : sources) {
+            String name = ManifestFiles.name(source);
+            Addons.requireValidName(name);
+            String origin = source.toAbsolutePath().normalize().toString();
+            var change = Change.add(name, origin, ManifestFiles.pack(source, "default"), false);
+            if (changes.put(name, change) != null) {
+                throw new ConfigException(
+                        "two add-ons would be named " + name + "; rename " + source);
+            }
+        }
+    }
+
+    void submit(Path serverConfig, Consumer<String> say) throws IOException, InterruptedException {
+        try (var client = new JsonClient(() -> connection(serverConfig))) {
+            for (Change change : changes.values()) {
+                try {
+                    Change.Plan plan = AddonOptions.plan(client, change);
+                    if (plan.needed()) {
+                        var _ = AddonOptions.submit(client, change, plan);
+                    }
+                } catch (IOException e) {
+                    throw new IOException(
+                            "the cluster is installed, but `trireme addon add %s` remains to be run: %s"
+                                    .formatted(change.source(), e.getMessage()),
+                            e);
+                }
+                say.accept("The add-on " + change.name() + " is stored; see `trireme addon list`.");
+            }
+        }
+    }
+
+    private static HttpTransportConfig connection(Path serverConfig) {
+        ServerConfig server = ServerConfig.load(serverConfig, List.of());
+        var admin = ClusterPki.admin(server.pkiDir());
+        return HttpTransportConfig.of(
+                List.of(URI.create("https://" + server.apiBind().reachedHere())),
+                TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key()));
+    }
+}
