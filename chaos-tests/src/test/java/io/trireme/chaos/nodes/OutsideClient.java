@@ -52,6 +52,7 @@ final class OutsideClient implements AutoCloseable {
     private final AtomicInteger successes = new AtomicInteger();
     private final AtomicLong longestGapNanos = new AtomicLong();
     private final Thread thread;
+    private volatile long lastFailureNanos = System.nanoTime();
 
     private OutsideClient(RunningCommand machine, InetSocketAddress target, Exchange exchange) {
         this.machine = machine;
@@ -97,6 +98,7 @@ final class OutsideClient implements AutoCloseable {
                 successes.incrementAndGet();
             } catch (IOException _) {
                 // A failure shows as a longer gap between two successes.
+                lastFailureNanos = System.nanoTime();
             }
             LockSupport.parkNanos(PAUSE.toNanos());
         }
@@ -107,6 +109,11 @@ final class OutsideClient implements AutoCloseable {
         int wanted = successes.get() + 20;
         await().until(() -> successes.get() >= wanted);
         return longestGapNanos.getAndSet(0) / 1e9;
+    }
+
+    /** The seconds from a moment of {@link System#nanoTime} to the last failure; 0 for none. */
+    double lastFailureAfter(long nanos) {
+        return Math.max(0, lastFailureNanos - nanos) / 1e9;
     }
 
     /** The node to which this machine's ARP cache points; empty text for none. */

@@ -14,30 +14,44 @@ import io.trireme.deploy.addons.Pruner.Leftover;
 import io.trireme.store.Consistency;
 import io.trireme.store.Revision;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** One pass over an add-on: it applies stage after stage, prunes, and records the result. */
 final class AddonSync {
     private static final int FINDINGS_MAX = 20;
 
+    /** How long errors such as an unreachable webhook count as progress. */
+    private static final Duration OUTAGE_GRACE = Duration.ofMinutes(2);
+
+    /** How long a new kind, or a new namespace's service account and quota, may be missing. */
+    private static final Duration SETTLING_GRACE = Duration.ofSeconds(3);
+
     private final Parts parts;
     private final String name;
     private final BooleanSupplier superseded;
-    private final boolean patient;
+    private final Duration failingFor;
     private final Map<ObjectRef, Entry> inventory = new LinkedHashMap<>();
     private final Map<ObjectRef, Manifest> wanted = new HashMap<>();
     private final List<Finding> findings = new ArrayList<>();
-    private final List<ObjectRef> contested = new ArrayList<>();
+    private final Set<ObjectRef> contested = new LinkedHashSet<>();
     private final List<ObjectRef> kept = new ArrayList<>();
     private Stored<State> stored;
     private boolean errors;
+
+    /** Whether an object that was applied is not healthy yet. */
+    private boolean starting;
 
     /** What outlives a pass. */
     record Parts(
@@ -55,13 +69,13 @@ final class AddonSync {
 
     /**
      * @param superseded whether the spec has changed since the pass began
-     * @param patient whether errors that may pass by themselves still count as progress
+     * @param failingFor how long the passes for this spec have had errors
      */
-    AddonSync(Parts parts, BooleanSupplier superseded, boolean patient) {
+    AddonSync(Parts parts, BooleanSupplier superseded, Duration failingFor) {
         this.parts = parts;
         this.name = parts.ownership().addon();
         this.superseded = superseded;
-        this.patient = patient;
+        this.failingFor = failingFor;
         this.stored = parts.store().state(name, Consistency.SERIALIZABLE);
         stored.value().inventory().forEach(entry -> inventory.put(entry.object(), entry));
     }
@@ -79,11 +93,27 @@ final class AddonSync {
             applyAll(claim(targets));
             // Later stages need the kinds that this one defines.
             if (errors || (stage == Stage.DEFINITIONS && findings.size() > before)) {
+                contestRest(manifests, namespace);
                 return false;
             }
         }
         parts.applier().retain(wanted.keySet());
         return true;
+    }
+
+    /** Objects of stages that were not reached can be handed over too, instead of being pruned. */
+    private void contestRest(List<Manifest> manifests, String namespace) {
+        if (contested.isEmpty()) {
+            return;
+        }
+        var held = new HashSet<ObjectRef>();
+        for (State other : parts.store().otherStates(name).value().values()) {
+            other.inventory().forEach(entry -> held.add(entry.object()));
+        }
+        manifests.stream()
+                .flatMap(one -> Stream.of(one.ref(true, namespace), one.ref(false, namespace)))
+                .filter(held::contains)
+                .forEach(contested::add);
     }
 
     private Optional<Target> resolve(Manifest manifest, String namespace)
@@ -101,8 +131,11 @@ final class AddonSync {
                     "the cluster has no kind %s in %s"
                             .formatted(written.kind(), manifest.apiVersion());
             // An operator that is still starting may define the kind.
-            boolean starting = findings.stream().anyMatch(one -> one.phase() == Phase.PROGRESSING);
-            Health health = starting ? Health.waiting(message) : Health.failed(message);
+
+            Health health =
+                    starting || isWithin(SETTLING_GRACE)
+                            ? Health.waiting(message)
+                            : Health.failed(message);
             error(Finding.of(manifest, written, health));
             return Optional.empty();
         }
@@ -158,6 +191,7 @@ final class AddonSync {
                 inventory.put(object, new Entry(object, manifest.apiVersion(), manifest.digest()));
                 if (!health.equals(Health.HEALTHY)) {
                     findings.add(Finding.of(manifest, object, health));
+                    starting |= health.phase() == Phase.PROGRESSING;
                 }
             } catch (ApiClientException e) {
                 error(Finding.of(manifest, object, healthAfter(e)));
@@ -286,6 +320,13 @@ final class AddonSync {
                         || e.isConflict()
                         || e.isTooManyRequests()
                         || e.isNamespaceTerminating();
-        return mayPass && patient ? Health.waiting(e.getMessage()) : Health.failed(e.getMessage());
+        boolean settling = e.isForbidden() || e.isNotFound();
+        return (mayPass && isWithin(OUTAGE_GRACE)) || (settling && isWithin(SETTLING_GRACE))
+                ? Health.waiting(e.getMessage())
+                : Health.failed(e.getMessage());
+    }
+
+    private boolean isWithin(Duration grace) {
+        return failingFor.compareTo(grace) < 0;
     }
 }

@@ -13,6 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -25,8 +27,8 @@ final class AddonWorker {
     private static final Duration PAUSE_MIN = Duration.ofMillis(250);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
 
-    /** How long errors such as an unreachable webhook count as progress. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** The longest pause while objects only need time. */
+    private static final Duration PAUSE_WAITING = Duration.ofSeconds(2);
 
     private final String name;
     private final AddonSync.Parts parts;
@@ -37,7 +39,8 @@ final class AddonWorker {
     private volatile boolean stopped;
     private Optional<Bundle> bundle = Optional.empty();
     private String version = "";
-    private long errorFreeNanos;
+    private boolean failing;
+    private long failingSinceNanos;
     private Duration pause = PAUSE_MIN;
     private Phase logged = Phase.PROGRESSING;
 
@@ -82,8 +85,8 @@ final class AddonWorker {
             return sync(latest);
         } catch (OutdatedException _) {
             return PAUSE_MIN;
-        } catch (StoreException e) {
-            // Other parts report a lost quorum and a full store.
+        } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
+            // Other parts report a lost quorum.
             log.atDebug().addKeyValue("addon", name).setCause(e).log("cannot sync the add-on");
             return Duration.ofSeconds(1);
         } catch (RuntimeException e) {
@@ -99,12 +102,13 @@ final class AddonWorker {
         if (!spec.version().equals(version)) {
             version = spec.version();
             bundle = Optional.empty();
-            errorFreeNanos = System.nanoTime();
+            failing = false;
             pause = PAUSE_MIN;
             parts.client().forgetKinds();
         }
-        boolean patient = System.nanoTime() - errorFreeNanos < PATIENCE.toNanos();
-        var pass = new AddonSync(parts, () -> stopped || !spec.equals(latest), patient);
+        Duration failingFor =
+                failing ? Duration.ofNanos(System.nanoTime() - failingSinceNanos) : Duration.ZERO;
+        var pass = new AddonSync(parts, () -> stopped || !spec.equals(latest), failingFor);
         try {
             if (spec.action() == Action.REMOVE || (!spec.removes() && apply(pass, spec))) {
                 pass.prune(spec.deleteData());
@@ -117,9 +121,10 @@ final class AddonWorker {
             return PAUSE_MAX;
         }
         boolean changed = pass.record(version);
-        if (!pass.hasErrors()) {
-            errorFreeNanos = System.nanoTime();
+        if (!failing) {
+            failingSinceNanos = System.nanoTime();
         }
+        failing = pass.hasErrors();
         if (changed && pass.phase() != logged) {
             logged = pass.phase();
             log.atInfo()
@@ -127,17 +132,13 @@ final class AddonWorker {
                     .addKeyValue("phase", logged)
                     .log("add-on changed");
         }
-        if (pass.phase() == Phase.HEALTHY && !changed) {
+        if (pass.phase() == Phase.HEALTHY) {
+            pause = PAUSE_MIN;
             return PAUSE_MAX;
         }
         parts.client().forgetKinds();
-        // An error's message may differ each time, so only progress without errors resets the
-        // pause.
-        pause =
-                changed && !pass.hasErrors()
-                        ? PAUSE_MIN.multipliedBy(2)
-                        : pause.plus(pause.dividedBy(2));
-        pause = pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;
+        Duration limit = failing ? PAUSE_MAX : PAUSE_WAITING;
+        pause = Collections.min(List.of(pause.plus(pause.dividedBy(2)), limit));
         return pause;
     }
 

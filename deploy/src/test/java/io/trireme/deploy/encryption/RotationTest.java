@@ -72,6 +72,23 @@ final class RotationTest {
     }
 
     @Test
+    void keysLikeSecretsAreEncryptedAndRotatedWithThem() throws Exception {
+        var servers = encrypted();
+        Bytes key = Bytes.utf8(Encryption.LIKE_SECRETS + "one");
+        servers.store("b").commit(Transaction.put(key, secret("one")));
+        String first = dataKeyOf(servers, "one");
+        assertTrue(value(servers.stored, key).toUtf8().startsWith("k8s:enc:aesgcm:v1:" + first));
+
+        var _ = servers.running.get("c").rotate(Optional.empty());
+        servers.settle();
+
+        String second = dataKeyOf(servers, "one");
+        assertNotEquals(first, second);
+        assertTrue(value(servers.stored, key).toUtf8().startsWith("k8s:enc:aesgcm:v1:" + second));
+        assertEquals(secret("one"), value(servers.store("a"), key));
+    }
+
+    @Test
     void migrationAndRotationSurviveAKillAtEveryStep() throws Exception {
         int kills = 0;
         for (boolean killed = true; killed; kills++) {

@@ -1,0 +1,127 @@
+package io.trireme.deploy.addons;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.client.Fence;
+import io.trireme.deploy.addons.AddonStatus.Finding;
+import io.trireme.deploy.addons.AddonStatus.Phase;
+import io.trireme.deploy.addons.AddonStore.Entry;
+import io.trireme.deploy.addons.AddonStore.Spec;
+import io.trireme.deploy.addons.AddonStore.State;
+import io.trireme.deploy.addons.AddonStore.Stored;
+import io.trireme.deploy.addons.Change.Action;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.store.Bytes;
+import io.trireme.store.ClusterVersion;
+import io.trireme.store.Consistency;
+import io.trireme.store.Revision;
+import io.trireme.store.Store;
+import io.trireme.store.Transaction;
+import io.trireme.store.memory.ForwardingStore;
+import io.trireme.store.memory.InMemoryStore;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+final class AddonStoreTest {
+    private static final Stored<State> FIRST_STATE = new Stored<>(State.NONE, Revision.ZERO);
+    private static final Spec SPEC = new Spec("1", Action.ADD, "a.yaml", "", Map.of(), false);
+
+    private final Store keys = new InMemoryStore();
+    private final AddonStore store = new AddonStore(keys);
+
+    @Test
+    void formerLeaderCannotWriteOrErase() {
+        assertTrue(store.submit("a", Revision.ZERO, SPEC, ""));
+        Revision spec = store.findSpec("a").orElseThrow().revision();
+        Fence former = store.takeFence();
+        Fence current = store.takeFence();
+
+        assertTrue(store.isSuperseded(former));
+        assertEquals(Optional.empty(), store.writeState(former, "a", FIRST_STATE));
+        assertFalse(store.erase(former, "a", spec));
+        assertTrue(store.writeState(current, "a", FIRST_STATE).isPresent());
+        assertTrue(store.erase(current, "a", spec));
+    }
+
+    @Test
+    void onlyOneOfTwoConcurrentClaimsSucceeds() {
+        Fence fence = store.takeFence();
+        Revision seen = store.otherStates("a").revision();
+
+        assertTrue(store.claim(fence, "a", FIRST_STATE, seen).isPresent());
+        assertEquals(Optional.empty(), store.claim(fence, "b", FIRST_STATE, seen));
+    }
+
+    @Test
+    void addonThatCannotBeDecryptedIsListedAndHasNoInventory() {
+        for (String key : List.of("spec", "state", "manifests")) {
+            keys.commit(
+                    Transaction.put(
+                            Bytes.utf8("/registry/core/secrets:addons:" + key + ":a"),
+                            Bytes.utf8("k8s:enc:aesgcm:v1:lost:x")));
+        }
+
+        assertEquals(Map.of("a", Spec.UNREADABLE), store.localSpecs());
+        assertEquals(State.NONE, store.state("a", Consistency.LINEARIZABLE).value());
+        assertThrows(ConfigException.class, () -> store.manifests("a"));
+    }
+
+    @Test
+    void changesWaitForTheClusterVersionAndTheIngressForAPool() {
+        var older =
+                new ForwardingStore(keys) {
+                    @Override
+                    public ClusterVersion clusterVersion() {
+                        return ClusterVersion.ENCRYPTION;
+                    }
+                };
+        var change = Change.enable("ingress", Map.of("address", "192.0.2.7"));
+
+        assertTrue(rejection(older, change).contains("trireme upgrade finish"));
+        assertTrue(
+                rejection(keys, change)
+                        .contains("config set load-balancer-pool=192.0.2.7-192.0.2.7"));
+    }
+
+    private static String rejection(Store keys, Change change) {
+        var addons = new Addons(keys, null, List::of, () -> null, Optional.empty());
+        return assertThrows(ConfigException.class, () -> addons.plan(change)).getMessage();
+    }
+
+    @Test
+    void storedFormatStillOpens() throws IOException {
+        for (String line : Files.readAllLines(Path.of("src/test/resources/formats/addons.txt"))) {
+            String[] entry = line.split(" ", 2);
+            keys.commit(Transaction.put(Bytes.utf8(entry[0]), Bytes.utf8(entry[1])));
+        }
+        var secret = new ObjectRef("", "Secret", "default", "a");
+        var namespace = new ObjectRef("", "Namespace", "", "b");
+
+        assertEquals(
+                Map.of("web", new Spec("1", Action.ADD, "/web.yaml", "d", Map.of("k", "v"), true)),
+                store.localSpecs());
+        assertEquals(
+                new State(
+                        "1",
+                        Phase.FAILED,
+                        List.of(new Finding(Phase.FAILED, "web.yaml", 3, "secret default/a", "no")),
+                        List.of(new Entry(secret, "v1", "e")),
+                        List.of(namespace),
+                        List.of(secret)),
+                store.state("web", Consistency.LINEARIZABLE).value());
+        assertEquals(
+                ManifestText.parse(
+                        "web.yaml", "{apiVersion: v1, kind: Secret, metadata: {name: a}}"),
+                Bundle.unpack(store.manifests("web")).manifests());
+    }
+}

@@ -1,0 +1,77 @@
+package io.trireme.deploy.addons;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.api.codec.YamlTrees;
+import io.trireme.deploy.addons.AddonStatus.Phase;
+import io.trireme.deploy.addons.AddonStore.State;
+import io.trireme.deploy.addons.Ownership.Fate;
+
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.List;
+import java.util.Map;
+
+final class OwnershipTest {
+    private static final Ownership WEB = new Ownership("web");
+    private static final ObjectRef SECRET = new ObjectRef("", "Secret", "default", "a");
+    private static final JsonNode OWN = live("web", "trireme-addon-web");
+
+    private static JsonNode yaml(String text) {
+        return YamlTrees.parse(text.getBytes(UTF_8)).value();
+    }
+
+    private static JsonNode live(String label, String manager) {
+        return yaml(
+                "metadata: {uid: u, labels: {trireme.io/addon: %s}, managedFields: [{manager: %s}]}"
+                        .formatted(label, manager));
+    }
+
+    private static Fate fate(ObjectRef object, JsonNode live, boolean deleteData) {
+        return WEB.planPrune(object, live, Map.of(), List.of(), deleteData).fate();
+    }
+
+    @Test
+    void onlyAnObjectWithTheLabelAndTheFieldManagerIsDeleted() {
+        assertEquals(Fate.DELETE, fate(SECRET, OWN, false));
+        assertEquals(Fate.RELEASE, fate(SECRET, live("web", "kubectl"), true));
+        assertEquals(Fate.RELEASE, fate(SECRET, live("other", "trireme-addon-web"), true));
+    }
+
+    @Test
+    void kindsThatHoldDataAreDeletedOnlyOnRequest() {
+        for (ObjectRef object :
+                List.of(
+                        new ObjectRef("", "Namespace", "", "a"),
+                        new ObjectRef("", "PersistentVolume", "", "a"),
+                        new ObjectRef("", "PersistentVolumeClaim", "default", "a"),
+                        new ObjectRef(
+                                "apiextensions.k8s.io", "CustomResourceDefinition", "", "a"))) {
+            assertEquals(Fate.KEEP, fate(object, OWN, false), object::toString);
+            assertEquals(Fate.DELETE, fate(object, OWN, true), object::toString);
+        }
+        assertEquals(
+                Fate.RELEASE, fate(new ObjectRef("", "Namespace", "", "kube-system"), OWN, true));
+    }
+
+    @Test
+    void ownerOfAClaimIsKept() {
+        var database = new ObjectRef("example.com", "Database", "default", "a");
+        var claims = List.of(yaml("metadata: {ownerReferences: [{uid: u}]}"));
+
+        assertEquals(Fate.KEEP, WEB.planPrune(database, OWN, Map.of(), claims, false).fate());
+    }
+
+    @Test
+    void objectThatAnotherAddonWantsIsHandedOver() {
+        var other = new State("1", Phase.FAILED, List.of(), List.of(), List.of(SECRET), List.of());
+
+        assertEquals(
+                Fate.RELEASE,
+                WEB.planPrune(SECRET, OWN, Map.of("b", other), List.of(), true).fate());
+    }
+}
