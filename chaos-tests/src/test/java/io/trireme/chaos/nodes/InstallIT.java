@@ -52,8 +52,11 @@ final class InstallIT {
     static void initAndJoinTwoServersAtOnce() throws Exception {
         machines = EmptyMachines.boot();
         long start = System.nanoTime();
+        succeed(
+                FIRST,
+                "echo '{apiVersion: v1, kind: Namespace, metadata: {name: first}}' >/tmp/first.yaml");
         var printed =
-                succeed(FIRST, "trireme init" + NO_EVICTION)
+                succeed(FIRST, "trireme init --addon /tmp/first.yaml" + NO_EVICTION)
                         .lines()
                         .map(String::strip)
                         .filter(line -> line.startsWith("trireme join "))
@@ -91,6 +94,18 @@ final class InstallIT {
                         .count());
         String status = succeed(FIRST, "trireme status --timeout=60s");
         EmptyMachines.NAMES.forEach(name -> assertTrue(status.contains(name), status));
+    }
+
+    @Test
+    @Order(1)
+    void addonOfInitIsApplied() throws Exception {
+        // Adding it again changes nothing, and waits for its health.
+        String printed = succeed(FIRST, "trireme addon add /tmp/first.yaml");
+
+        assertTrue(printed.contains("already has this change"), printed);
+        assertEquals(
+                "namespace/first",
+                succeed(FIRST, "kubectl get namespaces -o name -l trireme.io/addon=first"));
     }
 
     @Test

@@ -40,10 +40,12 @@ final class AddonController implements AutoCloseable {
             fence = Optional.empty();
             run(Map.of());
         }
-        if (leads) {
-            if (fence.isEmpty() && !specs.isEmpty()) {
-                fence = Optional.of(store.takeFence());
-            }
+        if (leads && fence.isEmpty() && !specs.isEmpty()) {
+            fence = Optional.of(store.takeFence());
+            // A new leader may not have applied the newest specs before.
+            store.catchUp();
+            run(store.localSpecs());
+        } else if (leads) {
             run(specs);
         }
     }

@@ -135,7 +135,7 @@ spec:
             - --entryPoints.websecure.http.tls
             - --serversTransport.forwardingTimeouts.dialTimeout=1s
             - --providers.providersThrottleDuration=200ms
-            - --providers.file.directory=/etc/traefik/dynamic
+            - --providers.file.filename=/etc/traefik/dynamic/middlewares.yaml
             - --providers.kubernetesIngress.ingressEndpoint.publishedService=trireme-ingress/traefik
             - --providers.kubernetesGateway.statusAddress.service.namespace=trireme-ingress
             - --providers.kubernetesGateway.statusAddress.service.name=traefik
