@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
@@ -32,6 +33,8 @@ final class TraefikIT {
     private static final String IMAGE = "localhost/traefik:test";
     private static final String ADDRESS = "203.0.113.80";
     private static final String NAMESPACE = "trireme-ingress";
+
+    private static final Duration QUIET = Duration.ofSeconds(3);
 
     @TempDir private Path directory;
 
@@ -143,7 +146,13 @@ final class TraefikIT {
                 }
                 if (holder) {
                     awaitReplicas(nodes);
-                    await().until(() -> readyEndpointNodes(namespace).contains(node));
+                    await().until(() -> readyEndpointNodes(namespace).size() == 3);
+                    // The pods of the node may count as ready before they run again.
+                    await().until(
+                                    () ->
+                                            client.lastFailureAfter(
+                                                            System.nanoTime() - QUIET.toNanos())
+                                                    == 0);
                 }
             }
         }

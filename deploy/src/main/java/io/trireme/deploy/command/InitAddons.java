@@ -49,7 +49,7 @@ final class InitAddons {
         try (var client = new JsonClient(() -> connection(serverConfig))) {
             for (Change change : changes.values()) {
                 try {
-                    Change.Plan plan = AddonOptions.plan(client, change);
+                    Change.Plan plan = OperationWatch.retry(() -> plan(client, change));
                     if (plan.needed()) {
                         var _ = AddonOptions.submit(client, change, plan);
                     }
@@ -61,6 +61,18 @@ final class InitAddons {
                 }
                 say.accept("The add-on " + change.name() + " is stored; see `trireme addon list`.");
             }
+        }
+    }
+
+    /**
+     * A rejection is repeated too, because a new cluster raises its version just after its start.
+     */
+    private static Change.Plan plan(JsonClient client, Change change)
+            throws IOException, InterruptedException {
+        try {
+            return AddonOptions.plan(client, change);
+        } catch (JsonClient.RejectedException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
