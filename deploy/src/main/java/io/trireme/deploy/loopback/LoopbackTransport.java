@@ -1,5 +1,6 @@
 package io.trireme.deploy.loopback;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.trireme.apiserver.ApiReply;
@@ -17,6 +18,7 @@ import io.trireme.client.ApiUnreachableException;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -79,13 +81,18 @@ public final class LoopbackTransport implements ApiTransport {
         return server.handle(
                 new ApiRequest(
                         call.method(),
-                        path,
+                        decode(path),
                         QueryParameters.parse(query),
                         headers.build(),
                         call.body(),
                         Optional.empty(),
                         "loopback"),
                 user);
+    }
+
+    /** A call's path is percent-encoded, and a request's is not. */
+    private static String decode(String path) {
+        return path.indexOf('%') < 0 ? path : URLDecoder.decode(path.replace("+", "%2B"), UTF_8);
     }
 
     private static ApiResponse collect(ApiReply.Streaming reply) throws InterruptedException {

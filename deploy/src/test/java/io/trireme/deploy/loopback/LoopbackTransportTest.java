@@ -58,6 +58,13 @@ class LoopbackTransportTest {
         assertForbidden("this namespace may not be deleted", admin.call(delete));
     }
 
+    @Test
+    void percentEncodedNameIsFound() throws InterruptedException {
+        var get = ApiCall.get("/apis/rbac.authorization.k8s.io/v1/clusterroles/system%3Anode");
+
+        assertEquals(200, admin.call(get).status());
+    }
+
     private static void assertForbidden(String why, ApiResponse answer) {
         String message = Json.parse(answer.body()).path("message").asString("");
         assertEquals(403, answer.status(), message);
