@@ -201,12 +201,16 @@ final class TraefikIT {
                 .toList();
     }
 
-    /** An image with nothing but conda-forge's Traefik, which is linked statically. */
+    /** An image with conda-forge's Traefik, which needs the host's loader and no library. */
     private Path buildImage() throws IOException, InterruptedException {
         Path program = Path.of(AddOns.require("traefik", "conda-forge")).toRealPath();
         Path layer = directory.resolve("layer.tar");
         Programs.HOST.output(
-                "tar", "-cf", layer.toString(), "-C", program.getParent().toString(), "traefik");
+                "sh",
+                "-c",
+                "cd / && tar -chf \"$0\" lib*/ld-linux* -C \"$1\" traefik",
+                layer.toString(),
+                program.getParent().toString());
         Files.writeString(
                 directory.resolve("config.json"),
                 """
