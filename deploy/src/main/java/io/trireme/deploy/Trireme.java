@@ -6,6 +6,7 @@ import io.trireme.deploy.command.BalancerCommand;
 import io.trireme.deploy.command.CertificatesCommand;
 import io.trireme.deploy.command.ChaosCommand;
 import io.trireme.deploy.command.CheckCommand;
+import io.trireme.deploy.command.ConfigCommand;
 import io.trireme.deploy.command.ConsoleCommand;
 import io.trireme.deploy.command.DownCommand;
 import io.trireme.deploy.command.ExplainCommand;
@@ -72,6 +73,7 @@ import java.util.Arrays;
             StoreCommand.class,
             ImportCommand.class,
             UpgradeCommand.class,
+            ConfigCommand.class,
             OperationCommand.class,
             SecretsCommand.class,
             ArchiveCommand.class,

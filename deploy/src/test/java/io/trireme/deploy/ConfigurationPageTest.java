@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import static java.util.stream.Collectors.toCollection;
 
+import io.trireme.deploy.config.ConfigKeys;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -31,6 +33,14 @@ final class ConfigurationPageTest {
         unknown.removeAll(Surface.configurationKeys(Path.of("..")));
 
         assertEquals(Set.of(), unknown, "docs/configuration.md has keys that no server reads");
+    }
+
+    @Test
+    void everyKeyOfTheServerHasAScope() {
+        assertEquals(
+                Surface.configurationKeys(Path.of("..")),
+                ConfigKeys.all(),
+                "classify each key in ConfigKeys");
     }
 
     private static Set<String> documentedKeys() throws IOException {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The audit policy and backends of one server. Any thread may use it. */
 public final class Auditor implements AutoCloseable {
@@ -21,7 +22,7 @@ public final class Auditor implements AutoCloseable {
     private static final AuditQueue.Limits LOG_LIMITS =
             new AuditQueue.Limits(QUEUE_BYTES, 1000, Duration.ofMillis(100));
 
-    private final AuditPolicy policy;
+    private volatile AuditPolicy policy;
     private final InstantSource clock;
     private final List<AuditBackend> backends = new ArrayList<>();
     private final LabelledMetrics.Counter events;
@@ -63,6 +64,21 @@ public final class Auditor implements AutoCloseable {
         config.log().map(auditor::logBackend).ifPresent(auditor.backends::add);
         config.webhook().map(auditor::webhookBackend).ifPresent(auditor.backends::add);
         return auditor;
+    }
+
+    /**
+     * Reads the policy and the webhook's kubeconfig, and opens nothing.
+     *
+     * @throws ServerStartException a file cannot be used
+     */
+    public static void validate(AuditConfig config) {
+        var withoutLog = new AuditConfig(config.policyFile(), Optional.empty(), config.webhook());
+        var _ = open(withoutLog, new LabelledMetrics(), InstantSource.system());
+    }
+
+    /** Evaluates later requests by another policy, or by the default one. */
+    public void reloadPolicy(Optional<Path> file) {
+        policy = file.map(Auditor::readPolicy).orElseGet(AuditPolicy::defaults);
     }
 
     /** Starts the backends' threads. */

@@ -22,7 +22,7 @@ public final class ExternalAuthentication implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ExternalAuthentication.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    private final Optional<Path> file;
+    private volatile Optional<Path> file;
     private final List<String> ownIssuers;
     private final Optional<TokenWebhook> webhook;
     private final AuthenticationFile.Anonymous anonymous;
@@ -118,6 +118,19 @@ public final class ExternalAuthentication implements AutoCloseable {
         return webhook.isPresent()
                 ? webhook.get().authenticate(token, asked, own)
                 : new TokenVerdict.Unknown();
+    }
+
+    /** Whether {@link #switchTo} can take this valid file. Anonymous access never changes. */
+    public boolean canSwitchTo(Path other) throws IOException {
+        return file.isPresent()
+                && AuthenticationFile.parse(Files.readAllBytes(other), ownIssuers)
+                        .anonymous()
+                        .equals(anonymous);
+    }
+
+    /** Watches another file from the next poll on, which is within a second. */
+    public void switchTo(Path other) {
+        file = Optional.of(other);
     }
 
     private void run() {

@@ -26,7 +26,7 @@ public final class BearerTokens {
     private static final int LOGGED_CHARS_MAX = 1024;
 
     private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
-    private final TokenFile file;
+    private volatile TokenFile file;
     private final Optional<ServiceAccountTokens> accounts;
     private final BootstrapTokens bootstrap;
     private final ExternalAuthentication external;
@@ -137,5 +137,9 @@ public final class BearerTokens {
 
     private static TokenVerdict accepted(User user, List<String> audiences) {
         return new TokenVerdict.Accepted(Authentication.authenticated(user), audiences);
+    }
+
+    public void replaceFile(TokenFile other) {
+        file = other;
     }
 }

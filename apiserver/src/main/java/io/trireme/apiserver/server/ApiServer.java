@@ -33,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -54,6 +55,7 @@ public final class ApiServer implements AutoCloseable {
     private final HealthGate gate;
     private final Auditor auditor;
     private final ExternalAuthentication authentication;
+    private final BearerTokens tokens;
     private final List<PolicyBootstrap> bootstraps;
     private final FlowControlMaintenance flowControl;
     private final StatusReplies failures;
@@ -84,7 +86,7 @@ public final class ApiServer implements AutoCloseable {
                         labelled,
                         parts.clock(),
                         System::nanoTime);
-        var tokens =
+        this.tokens =
                 new BearerTokens(
                         tokenFile(config),
                         parts.tokens(),
@@ -296,6 +298,38 @@ public final class ApiServer implements AutoCloseable {
      */
     public void reloadTls(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> cas) {
         http.reloadTls(chain, key, cas);
+    }
+
+    /**
+     * Reads the audit, authentication and token files as a start would, and opens nothing.
+     *
+     * @param issuer of service account tokens
+     * @throws ServerStartException a file cannot be used
+     */
+    public static void validateFiles(ApiServerConfig config, String issuer) {
+        Auditor.validate(config.audit());
+        new ExternalAuthentication(
+                        config.authentication(),
+                        List.of(issuer),
+                        new LabelledMetrics(),
+                        InstantSource.system(),
+                        System::nanoTime)
+                .close();
+        var _ = tokenFile(config);
+    }
+
+    /** Takes the token file of another configuration. */
+    public void reloadTokenFile(ApiServerConfig config) {
+        tokens.replaceFile(tokenFile(config));
+    }
+
+    /** Takes the audit policy of another configuration. */
+    public void reloadAuditPolicy(ApiServerConfig config) {
+        auditor.reloadPolicy(config.audit().policyFile());
+    }
+
+    public ExternalAuthentication authentication() {
+        return authentication;
     }
 
     /** The handler for in-process callers. */

@@ -4,6 +4,7 @@ import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.deploy.backup.BackupDirectory;
 import io.trireme.deploy.config.ArchiveSettings;
 import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.loop.RetryLoop;
@@ -19,6 +20,7 @@ import io.trireme.store.ratis.files.DataDisk;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -236,5 +238,24 @@ public final class Archive implements AutoCloseable {
         uploader.ifPresent(Uploader::close);
         maintenance.close();
         following.close();
+    }
+
+    /**
+     * Checks what this server needs to use an off-site archive, and contacts nobody.
+     *
+     * @throws ConfigException naming the file or directory that cannot be used
+     */
+    public static void validate(ArchiveUrl url) {
+        switch (url) {
+            case ArchiveUrl.S3 bucket -> S3Clients.validateFiles(bucket);
+            case ArchiveUrl.Directory(var path) -> {
+                if (!Files.isDirectory(path) || !Files.isWritable(path)) {
+                    throw new ConfigException(
+                            "archive-url: "
+                                    + path
+                                    + " is not a directory that the server can write");
+                }
+            }
+        }
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.deploy.config.ConfigException;
 
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -87,6 +88,20 @@ final class S3Clients {
                             InstanceProfileCredentialsProvider.create()));
         }
         return client.build();
+    }
+
+    /** Reads the files that the URL names, and contacts nobody. */
+    static void validateFiles(ArchiveUrl.S3 url) {
+        try {
+            if (url.findOption("ca").isPresent()) {
+                var _ = trust(url.findOption("ca").get());
+            }
+            if (url.findOption("credentials").isPresent()) {
+                var _ = credentials(url);
+            }
+        } catch (IOException | SdkClientException e) {
+            throw new ConfigException("archive-url: " + e.getMessage(), e);
+        }
     }
 
     /** As in Kubernetes, a loopback address is never reached through a proxy. */

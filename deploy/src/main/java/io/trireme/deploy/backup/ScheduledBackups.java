@@ -42,6 +42,7 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
     private final Thread thread = Thread.ofPlatform().daemon().name("backups").unstarted(this::run);
 
     private volatile Instant lastSuccess = Instant.EPOCH;
+    private volatile int retention;
     private volatile boolean sealed;
     private volatile boolean failing;
     private volatile boolean closed;
@@ -49,9 +50,15 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
     ScheduledBackups(ServerConfig config, BackupTask task, InstantSource clock) {
         this.config = config;
         this.interval = interval(config.backups());
+        this.retention = config.backups().retention();
         this.task = task;
         this.directory = new BackupDirectory(config);
         this.clock = clock;
+    }
+
+    /** Sets the number of backups to keep, from the next backup on. */
+    public void retain(int count) {
+        retention = count;
     }
 
     public static ScheduledBackups start(ServerConfig config, Store store, InstantSource clock) {
@@ -121,7 +128,7 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
         failing = false;
         log.atInfo().addKeyValue("file", file).log("backup written and verified");
         try {
-            directory.retain(config.backups().retention(), file);
+            directory.retain(retention, file);
         } catch (IOException | UncheckedIOException e) {
             fail("cannot delete old backups", e);
         }

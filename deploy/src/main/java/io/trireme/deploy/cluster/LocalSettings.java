@@ -1,12 +1,16 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigText;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.config.SettingsCopy;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -42,7 +46,7 @@ public final class LocalSettings {
                 after = after.put(key, key + ": " + ConfigText.value(setting.getValue()));
             }
             if (!after.equals(before)) {
-                var _ = after.load();
+                requireNoClusterSetting(after.load(), set.keySet());
                 changed.add(after);
             }
         }
@@ -50,6 +54,18 @@ public final class LocalSettings {
             ServerFile.save(text);
         }
         return !changed.isEmpty();
+    }
+
+    private static void requireNoClusterSetting(ServerConfig server, Set<String> keys) {
+        var settings =
+                SettingsCopy.find(server).map(SettingsCopy::settings).orElse(ClusterSettings.NONE);
+        for (String key : keys) {
+            if (settings.find(key).isPresent()) {
+                throw new ConfigException(
+                        key
+                                + " is a cluster setting, which overrides the servers' files; change it with `trireme config set`");
+            }
+        }
     }
 
     private static void requireUserKey(String key) {

@@ -3,8 +3,8 @@ package io.trireme.deploy.command;
 import io.trireme.apiserver.http.ServerStartException;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.memory.HeapWatch;
 import io.trireme.deploy.memory.IdleMemory;
 import io.trireme.deploy.pki.CertificateCheck;
@@ -12,6 +12,8 @@ import io.trireme.deploy.pki.RequestSigner;
 import io.trireme.deploy.server.ComponentStoppedException;
 import io.trireme.deploy.server.Server;
 import io.trireme.deploy.server.TokenSigning;
+import io.trireme.deploy.settings.CopyFiles;
+import io.trireme.deploy.settings.SettingsAdoptedException;
 import io.trireme.deploy.store.StoreSettings;
 import io.trireme.deploy.virtualip.ApiVirtualIp;
 import io.trireme.store.etcd.EtcdStartException;
@@ -83,7 +85,8 @@ public final class ServerCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         CarrierThreads.raiseToMinimum();
-        var config = ServerConfig.load(file, overrides);
+        var loaded = load();
+        var config = loaded.config();
         requireResolvable("api-bind", config.apiBind());
         requireResolvable("api-advertise", config.apiAdvertise());
         if (config.tokenFile().isPresent() && !Files.isReadable(config.tokenFile().get())) {
@@ -102,7 +105,7 @@ public final class ServerCommand implements Callable<Integer> {
             requireResolvable("etcd-bind", config.etcd().get().bind());
         }
         try {
-            open(config);
+            open(loaded);
         } catch (DataFolderException
                 | DiskFullException
                 | MemberStartException
@@ -119,17 +122,30 @@ public final class ServerCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void open(ServerConfig config) throws IOException {
-        var server = Server.open(config, InstantSource.system(), new SecureRandom());
-        running.set(server);
-        SystemdNotification.sendWhen(server.ready());
-        boolean repairs = StoreSettings.of(config).repairsItself();
-        var _ = server.fault().thenAccept(fault -> onFault(fault, config, repairs));
+    private ConfigSource.Loaded load() throws IOException {
+        var loaded = new ConfigSource(file, overrides).load();
+        new CopyFiles(loaded.config()).unseal(loaded.cluster());
+        return loaded;
     }
 
-    private void onFault(Throwable fault, ServerConfig config, boolean repairs) {
-        if (repairs && RepairableFault.isLostData(fault)) {
-            Thread.ofPlatform().name("server-reopen").daemon(false).start(() -> reopen(config));
+    private void open(ConfigSource.Loaded loaded) throws IOException {
+        Server server;
+        try {
+            server = Server.open(loaded, InstantSource.system(), new SecureRandom());
+        } catch (SettingsAdoptedException _) {
+            open(load());
+            return;
+        }
+        running.set(server);
+        SystemdNotification.sendWhen(server.ready());
+        boolean repairs = StoreSettings.of(loaded.config()).repairsItself();
+        var _ = server.fault().thenAccept(fault -> onFault(fault, repairs));
+    }
+
+    private void onFault(Throwable fault, boolean repairs) {
+        if (fault instanceof SettingsAdoptedException
+                || (repairs && RepairableFault.isLostData(fault))) {
+            Thread.ofPlatform().name("server-reopen").daemon(false).start(this::reopen);
         } else {
             // A member whose state is in doubt must not answer another request.
             end(fault, repairs && RepairableFault.isDamagedState(fault) ? 1 : exitCode(fault));
@@ -138,12 +154,12 @@ public final class ServerCommand implements Callable<Integer> {
 
     /**
      * A repair begins only when the store opens. A server without data has served nothing, so it
-     * need not exit first.
+     * need not exit first. Nor need a new server that has just received the cluster settings.
      */
-    private void reopen(ServerConfig config) {
+    private void reopen() {
         try {
             if (closeRunning()) {
-                open(config);
+                open(load());
             }
         } catch (IOException | RuntimeException | Error e) {
             end(e, exitCode(e));

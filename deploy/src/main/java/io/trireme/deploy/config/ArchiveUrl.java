@@ -3,6 +3,7 @@ package io.trireme.deploy.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -11,6 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The place of an archive: a directory, or a bucket with all that is needed to reach it. */
 public sealed interface ArchiveUrl {
@@ -76,6 +79,17 @@ public sealed interface ArchiveUrl {
                 options.put(pair[0], decode(pair[1]));
             }
             return Optional.ofNullable(options.get(name));
+        }
+
+        /** Gives an option another value, if the URL has it. */
+        public S3 replaceOption(String name, String value) {
+            String option = name + "=" + URLEncoder.encode(value, UTF_8).replace("+", "%20");
+            return new S3(
+                    bucket,
+                    prefix,
+                    Stream.of(query.split("&", -1))
+                            .map(old -> old.startsWith(name + "=") ? option : old)
+                            .collect(Collectors.joining("&")));
         }
 
         @Override

@@ -15,9 +15,7 @@ public record AuthenticationSettings(
                     Optional.empty(), Optional.empty(), "v1beta1", Duration.ofMinutes(2));
 
     static AuthenticationSettings load(Settings settings) {
-        String version =
-                settings.findText("authentication-token-webhook-version")
-                        .orElse(NONE.webhookVersion);
+        String version = settings.text("authentication-token-webhook-version", NONE.webhookVersion);
         if (!version.equals("v1") && !version.equals("v1beta1")) {
             throw new ConfigException(
                     "authentication-token-webhook-version is \"%s\", but must be v1 or v1beta1"

@@ -4,7 +4,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -45,31 +44,6 @@ public record BackupSettings(
     private static final int RETENTION_DEFAULT = 8;
     private static final int RETENTION_MAX = 10_000;
 
-    /** Keys that describe one machine or one incarnation of the cluster. */
-    private static final Set<String> LOCAL_KEYS =
-            Set.of(
-                    "name",
-                    "cluster-id",
-                    "data-dir",
-                    "pki-dir",
-                    "members",
-                    "join",
-                    "api-bind",
-                    "api-advertise",
-                    "etcd-bind",
-                    "etcd-members",
-                    "token-file",
-                    "authorization-config",
-                    "scheduler-config",
-                    "audit-policy-file",
-                    "audit-log-path",
-                    "audit-webhook-config-file",
-                    "authentication-config",
-                    "authentication-token-webhook-config-file",
-                    EncryptionSettings.PROVIDER_CONFIG,
-                    EncryptionSettings.ALLOW_MISSING_KEYS,
-                    "backup-dir");
-
     /** Whether the directory was configured, or the default one can be written. */
     public boolean hasDirectory() {
         return explicit
@@ -102,7 +76,8 @@ public record BackupSettings(
                         || directory.equals(data);
         var archive = ArchiveSettings.load(settings);
         SortedMap<String, String> shared = settings.asArguments();
-        shared.keySet().removeAll(LOCAL_KEYS);
+        shared.keySet()
+                .removeIf(key -> !ConfigKeys.isClusterWide(key) || ConfigKeys.namesFile(key));
         return new BackupSettings(
                 directory,
                 explicit,

@@ -16,7 +16,7 @@ public record NodeFailover(
             new NodeFailover(Optional.of(Duration.ofSeconds(8)), 30, 2);
 
     static NodeFailover load(Settings settings) {
-        String name = settings.findText("node-failover").orElse("standard");
+        String name = settings.text("node-failover", "standard");
         NodeFailover preset =
                 switch (name) {
                     case "standard" -> STANDARD;

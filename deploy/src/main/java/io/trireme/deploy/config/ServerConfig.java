@@ -298,9 +298,12 @@ public record ServerConfig(
      * @throws ConfigException naming the key and what is wrong with it
      */
     public static ServerConfig load(Path file, Collection<String> overrides) {
-        var settings = Settings.load(file, overrides);
+        return new ConfigSource(file, List.copyOf(overrides)).load().config();
+    }
+
+    static ServerConfig read(Settings settings) {
         HostPort bind = settings.requireAddress("api-bind");
-        String serviceCidr = settings.findText("service-cidr").orElse(SERVICE_CIDR_DEFAULT);
+        String serviceCidr = settings.text("service-cidr", SERVICE_CIDR_DEFAULT);
         var config =
                 new ServerConfig(
                         settings.requireText("name"),

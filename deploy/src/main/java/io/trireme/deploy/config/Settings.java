@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,6 +38,13 @@ public final class Settings {
     private final SortedMap<String, Object> values = new TreeMap<>();
     private final TreeSet<String> taken = new TreeSet<>();
 
+    // The layers of values, and what the readers made of each key.
+    private final SortedMap<String, Object> inFile = new TreeMap<>();
+    private final SortedMap<String, Object> onCommandLine = new TreeMap<>();
+    private final TreeSet<String> fromCluster = new TreeSet<>();
+    private final SortedMap<String, String> parsed = new TreeMap<>();
+    private final SortedMap<String, String> presets = new TreeMap<>();
+
     private Settings(String source) {
         this.source = source;
     }
@@ -46,16 +55,89 @@ public final class Settings {
      */
     public static Settings load(Path file, Collection<String> overrides) {
         var settings = new Settings(file.toString());
-        settings.values.putAll(parse(file));
+        settings.inFile.putAll(parse(file));
         for (String argument : overrides) {
             int equals = argument.indexOf('=');
             if (!argument.startsWith("--") || equals < 3) {
                 throw new ConfigException(
                         "argument \"" + argument + "\" is not of the form --key=value");
             }
-            settings.values.put(argument.substring(2, equals), argument.substring(equals + 1));
+            settings.onCommandLine.put(
+                    argument.substring(2, equals), argument.substring(equals + 1));
         }
+        settings.values.putAll(settings.inFile);
+        settings.values.putAll(settings.onCommandLine);
         return settings;
+    }
+
+    /** Overrides the file, and not the command line. A value in brackets is a YAML list. */
+    void addClusterSettings(Map<String, String> settings) {
+        settings.forEach(
+                (key, text) -> {
+                    if (!onCommandLine.containsKey(key)) {
+                        values.put(
+                                key,
+                                ConfigText.value(text).startsWith("[")
+                                        ? parseList(key, text)
+                                        : text);
+                        fromCluster.add(key);
+                    }
+                });
+    }
+
+    private static Object parseList(String key, String text) {
+        try {
+            return new Yaml(new SafeConstructor(new LoaderOptions())).load(text);
+        } catch (YAMLException e) {
+            throw new ConfigException(key + " is not a YAML list: " + e.getMessage(), e);
+        }
+    }
+
+    /** Every key that has been taken, with its value and source. */
+    SortedMap<String, SettingValue> describe() {
+        var described = new TreeMap<String, SettingValue>();
+        for (String key : taken) {
+            String preset = presets.getOrDefault(key, "");
+            if (values.get(key) == null) {
+                described.put(key, SettingValue.ofDefault(preset));
+                continue;
+            }
+            String text = asArgument(values.get(key));
+            String canonical = parsed.getOrDefault(key, text.strip());
+            String layer =
+                    onCommandLine.containsKey(key)
+                            ? SettingValue.COMMAND_LINE
+                            : fromCluster.contains(key) ? SettingValue.CLUSTER : SettingValue.FILE;
+            described.put(
+                    key,
+                    new SettingValue(
+                            text,
+                            canonical.equals(preset) ? "" : canonical,
+                            layer,
+                            layer.equals(SettingValue.FILE) ? "" : asArgument(inFile.get(key)),
+                            preset));
+        }
+        return described;
+    }
+
+    private static String asArgument(Object value) {
+        return switch (value) {
+            case null -> "";
+            case List<?> list ->
+                    list.stream().map(String::valueOf).collect(Collectors.joining(","));
+            default -> value.toString();
+        };
+    }
+
+    /** Notes a key's value and default in one notation, and returns the value. */
+    private <T> T noted(String key, T value, T preset, Function<T, String> notation) {
+        parsed.put(key, notation.apply(value));
+        presets.put(key, notation.apply(preset));
+        return value;
+    }
+
+    private static String durationText(Duration duration) {
+        return duration.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     }
 
     private static Map<String, Object> parse(Path file) {
@@ -103,24 +185,25 @@ public final class Settings {
         return "";
     }
 
-    /** All keys with a single value or a list, as {@code --key=value} takes them. */
+    /**
+     * All keys with a single value or a list, as {@code --key=value} takes them. Cluster settings
+     * are left out: in another server's file they would outlast their removal.
+     */
     SortedMap<String, String> asArguments() {
+        var own = new TreeMap<>(inFile);
+        own.putAll(onCommandLine);
         var arguments = new TreeMap<String, String>();
-        values.forEach(
+        own.forEach(
                 (key, value) -> {
-                    if (value instanceof List<?> list) {
-                        if (!list.isEmpty()) {
-                            arguments.put(
-                                    key,
-                                    list.stream()
-                                            .map(String::valueOf)
-                                            .collect(Collectors.joining(",")));
-                        }
-                    } else if (value != null && !(value instanceof Map)) {
-                        arguments.put(key, value.toString());
+                    if (value != null && !(value instanceof Map) && !value.equals(List.of())) {
+                        arguments.put(key, asArgument(value));
                     }
                 });
         return arguments;
+    }
+
+    public String text(String key, String preset) {
+        return noted(key, findText(key).orElse(preset), preset, text -> text);
     }
 
     public String requireText(String key) {
@@ -158,24 +241,27 @@ public final class Settings {
     }
 
     public int number(String key, int preset, int min, int max) {
-        return findText(key)
-                .map(
-                        text -> {
-                            try {
-                                int number = Integer.parseInt(text);
-                                if (number >= min && number <= max) {
-                                    return number;
-                                }
-                            } catch (NumberFormatException _) {
-                                // Answered below, with the limits.
-                            }
-                            throw wrong(key, "must be a number from " + min + " to " + max);
-                        })
-                .orElse(preset);
+        int value =
+                findText(key)
+                        .map(
+                                text -> {
+                                    try {
+                                        int number = Integer.parseInt(text);
+                                        if (number >= min && number <= max) {
+                                            return number;
+                                        }
+                                    } catch (NumberFormatException _) {
+                                        // Answered below, with the limits.
+                                    }
+                                    throw wrong(key, "must be a number from " + min + " to " + max);
+                                })
+                        .orElse(preset);
+        return noted(key, value, preset, String::valueOf);
     }
 
     /** A number such as {@code 0.1}. */
     public double decimal(String key, double preset, double min, double max) {
+        presets.put(key, String.valueOf(preset));
         Optional<String> text = findText(key);
         if (text.isEmpty()) {
             return preset;
@@ -183,7 +269,7 @@ public final class Settings {
         try {
             double number = new BigDecimal(text.get()).doubleValue();
             if (number >= min && number <= max) {
-                return number;
+                return noted(key, number, preset, String::valueOf);
             }
         } catch (NumberFormatException _) {
             // Answered below, with the limits.
@@ -202,7 +288,7 @@ public final class Settings {
     }
 
     public boolean flag(String key, boolean preset) {
-        String text = findText(key).orElse(Boolean.toString(preset));
+        String text = text(key, Boolean.toString(preset));
         if (!text.equals("true") && !text.equals("false")) {
             throw wrong(key, "must be true or false");
         }
@@ -225,23 +311,26 @@ public final class Settings {
     public long bytes(String key, long preset, long min, long max) {
         Optional<String> text = findText(key);
         if (text.isEmpty()) {
-            return preset;
+            return noted(key, preset, preset, String::valueOf);
         }
-        return Values.findBytes(text.get())
-                .filter(bytes -> bytes.compareTo(BigDecimal.valueOf(min)) >= 0)
-                .filter(bytes -> bytes.compareTo(BigDecimal.valueOf(max)) <= 0)
-                .orElseThrow(
-                        () ->
-                                wrong(
-                                        key,
-                                        "must be bytes such as 512MiB or 2GiB, from %d to %d"
-                                                .formatted(min, max)))
-                .longValue();
+        long value =
+                Values.findBytes(text.get())
+                        .filter(bytes -> bytes.compareTo(BigDecimal.valueOf(min)) >= 0)
+                        .filter(bytes -> bytes.compareTo(BigDecimal.valueOf(max)) <= 0)
+                        .orElseThrow(
+                                () ->
+                                        wrong(
+                                                key,
+                                                "must be bytes such as 512MiB or 2GiB, from %d to %d"
+                                                        .formatted(min, max)))
+                        .longValue();
+        return noted(key, value, preset, String::valueOf);
     }
 
     /** A duration such as {@code 500ms}, {@code 5s}, {@code 1m30s} or {@code 1h}. */
     public Duration duration(String key, Duration preset) {
-        return findText(key).map(text -> parseDuration(key, text)).orElse(preset);
+        Duration value = findText(key).map(text -> parseDuration(key, text)).orElse(preset);
+        return noted(key, value, preset, Settings::durationText);
     }
 
     public HostPort requireAddress(String key) {
@@ -286,12 +375,14 @@ public final class Settings {
 
     public List<String> texts(String key) {
         taken.add(key);
-        return switch (values.get(key)) {
-            case null -> List.of();
-            case List<?> list -> list.stream().map(String::valueOf).toList();
-            case String text -> Stream.of(text.split(",")).map(String::strip).toList();
-            default -> throw wrong(key, "must be a list");
-        };
+        List<String> items =
+                switch (values.get(key)) {
+                    case null -> List.of();
+                    case List<?> list -> list.stream().map(String::valueOf).toList();
+                    case String text -> Stream.of(text.split(",")).map(String::strip).toList();
+                    default -> throw wrong(key, "must be a list");
+                };
+        return noted(key, items, List.of(), Settings::asArgument);
     }
 
     /**
@@ -326,6 +417,11 @@ public final class Settings {
 
     private ConfigException wrong(String key, String why) {
         return new ConfigException(
-                source + ": " + key + " is \"" + values.get(key) + "\", but " + why);
+                (fromCluster.contains(key) ? "the cluster setting " : source + ": ")
+                        + key
+                        + " is \""
+                        + values.get(key)
+                        + "\", but "
+                        + why);
     }
 }

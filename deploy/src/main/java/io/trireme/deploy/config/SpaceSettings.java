@@ -28,7 +28,7 @@ public record SpaceSettings(
     static SpaceSettings load(Settings settings) {
         long quota = settings.bytes("quota-backend-bytes", QUOTA_DEFAULT, QUOTA_MIN, QUOTA_MAX);
         boolean off = settings.findText(RETENTION).filter("0"::equals).isPresent();
-        String mode = settings.findText("auto-compaction-mode").orElse("periodic");
+        String mode = settings.text("auto-compaction-mode", "periodic");
         return switch (mode) {
             case "periodic" -> {
                 Duration age = off ? Duration.ZERO : settings.duration(RETENTION, AGE_DEFAULT);

@@ -22,7 +22,7 @@ public record TokenSettings(
 
     static TokenSettings load(Settings settings) {
         return new TokenSettings(
-                settings.findText("service-account-issuer").orElse(ISSUER_PRESET),
+                settings.text("service-account-issuer", ISSUER_PRESET),
                 settings.texts("api-audiences"),
                 settings.flag("service-account-extend-token-expiration", true),
                 settings.findText("service-account-jwks-uri").map(TokenSettings::uri));

@@ -1,5 +1,7 @@
 package io.trireme.deploy.encryption;
 
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.EncryptionSettings;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.store.Consistency;
@@ -13,6 +15,7 @@ import org.slf4j.event.Level;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -67,6 +70,24 @@ public final class Encryption implements AutoCloseable {
     /** Why Secrets are stored in plaintext; empty if they are not, or if that is not known yet. */
     public String plaintextReason() {
         return plaintextReason;
+    }
+
+    /**
+     * Reads the provider configuration of other settings.
+     *
+     * @throws ConfigException if it is invalid, or lacks a key that stored objects need
+     */
+    public void validate(EncryptionSettings settings) throws IOException {
+        var lacking =
+                new ArrayList<>(keys.refresh(Consistency.LINEARIZABLE).keyring().configuredKeys());
+        ProviderConfig.read(settings.providerConfig())
+                .providers()
+                .forEach(key -> lacking.remove(key.id()));
+        if (!lacking.isEmpty() && !settings.allowMissingKeys()) {
+            throw new ConfigException(
+                    "stored objects need the key %s of %s; keep it behind the new first provider until `trireme secrets status` no longer lists it"
+                            .formatted(lacking.getFirst(), EncryptionSettings.PROVIDER_CONFIG));
+        }
     }
 
     /** A new decrypter of values from the store's past. */

@@ -1,5 +1,6 @@
 package io.trireme.deploy.install;
 
+import io.trireme.deploy.config.SettingsCopy;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.NodeMachine;
 
@@ -30,6 +31,7 @@ record MachineCleanup(MachineFiles files, Services services, Consumer<String> pr
         for (Path path : state) {
             MachineFiles.delete(path);
         }
+        Files.deleteIfExists(SettingsCopy.trialLink(files.serverConfig()));
         deleteLogs();
         Files.delete(files.installRecord());
         MachineFiles.deleteIfEmpty(files.etc());

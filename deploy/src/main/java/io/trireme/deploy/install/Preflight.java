@@ -3,6 +3,7 @@ package io.trireme.deploy.install;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.config.SettingsCopy;
 import io.trireme.deploy.virtualip.ApiVirtualIp;
 
 import java.io.IOException;
@@ -42,7 +43,7 @@ final class Preflight {
     void checkFiles(ServerConfig server) {
         Stream.of(server.tokenFile(), server.authorizationConfig(), server.scheduler().file())
                 .flatMap(Optional::stream)
-                .filter(file -> !Files.isReadable(file))
+                .filter(file -> !Files.isReadable(file) && !SettingsCopy.owns(server, file))
                 .forEach(
                         file ->
                                 failures.add(

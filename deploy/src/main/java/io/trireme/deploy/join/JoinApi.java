@@ -2,9 +2,12 @@ package io.trireme.deploy.join;
 
 import static java.util.Objects.requireNonNull;
 
+import io.trireme.deploy.config.ClusterSettings;
+
 import tools.jackson.databind.json.JsonMapper;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** The paths and JSON bodies of the join protocol. All requests are POSTs. */
@@ -71,7 +74,17 @@ public final class JoinApi {
             SortedMap<String, String> settings,
             SortedMap<String, String> members,
             List<String> names,
-            int apiPort) {
+            int apiPort,
+            Optional<ClusterSettings> clusterSettings) {
+        public ServerSetup(
+                SortedMap<String, String> secrets,
+                SortedMap<String, String> settings,
+                SortedMap<String, String> members,
+                List<String> names,
+                int apiPort) {
+            this(secrets, settings, members, names, apiPort, Optional.empty());
+        }
+
         @Override
         public String toString() {
             return "ServerSetup" + members;

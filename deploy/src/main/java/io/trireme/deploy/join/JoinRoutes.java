@@ -18,8 +18,10 @@ import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.DeleteOptions;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ConfigKeys;
 import io.trireme.deploy.config.EncryptionSettings;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.config.SettingsCopy;
 import io.trireme.deploy.join.JoinApi.Checked;
 import io.trireme.deploy.join.JoinApi.Machine;
 import io.trireme.deploy.join.JoinApi.ServerSetup;
@@ -34,6 +36,7 @@ import tools.jackson.core.JacksonException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.cert.CertificateParsingException;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -161,6 +164,12 @@ public final class JoinRoutes {
         config.scheduler()
                 .file()
                 .ifPresent(file -> shared.put("scheduler-config", file.toString()));
+        // The files of cluster settings travel with those.
+        shared.entrySet()
+                .removeIf(
+                        one ->
+                                ConfigKeys.namesFile(one.getKey())
+                                        && SettingsCopy.owns(config, Path.of(one.getValue())));
         log.atInfo()
                 .addKeyValue("server", machine.name())
                 .addKeyValue("address", machine.address())
@@ -171,7 +180,8 @@ public final class JoinRoutes {
                 shared,
                 peers,
                 sharedNames(),
-                config.apiAdvertise().port());
+                config.apiAdvertise().port(),
+                SettingsCopy.find(config).map(SettingsCopy::settings));
     }
 
     private void requireServerToken(User user, String presented) throws IOException {

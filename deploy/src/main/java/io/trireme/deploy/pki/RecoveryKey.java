@@ -1,5 +1,9 @@
 package io.trireme.deploy.pki;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+
 import io.trireme.deploy.config.ConfigException;
 
 import java.io.IOException;
@@ -34,6 +38,12 @@ public final class RecoveryKey {
 
     private RecoveryKey(byte[] key) {
         this.key = new SecretKeySpec(key, "AES");
+    }
+
+    /** A key that seals in the same way, for one purpose, derived from an encryption key. */
+    public static RecoveryKey derive(EncryptionKey from, String purpose) {
+        return new RecoveryKey(
+                Hashing.hmacSha256(from.secret()).hashString(purpose, UTF_8).asBytes());
     }
 
     /** The key's file in a pki-dir, whether it exists or not. */

@@ -9,6 +9,7 @@ import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.operations.ObservedCluster;
+import io.trireme.deploy.operations.Operation;
 import io.trireme.deploy.operations.OperationKind;
 import io.trireme.deploy.operations.OperationLoops;
 import io.trireme.deploy.operations.OperationRoutes;
@@ -22,6 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -51,7 +53,7 @@ final class OperationWiring {
             Supplier<ApiClient> admin,
             InstantSource clock) {}
 
-    OperationWiring(Parts parts) {
+    OperationWiring(Parts parts, SettingsWiring settings) {
         this.parts = parts;
         var cluster =
                 new ObservedCluster(
@@ -59,11 +61,16 @@ final class OperationWiring {
                         parts.resources().reader(),
                         parts.monitor()::findStopObstacle);
         var kinds = new ArrayList<OperationKind>();
+        settings.register(parts, this::findOperation, kinds, routes);
         operations =
                 new Operations(
                         parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
         routes.add(new OperationRoutes(operations)::before);
         parts.monitor().extendDocuments(this::describe);
+    }
+
+    private Optional<Operation> findOperation() {
+        return operations.find();
     }
 
     private void describe(ObjectNode cluster) {

@@ -28,6 +28,7 @@ import io.trireme.deploy.archive.ArchiveRoutes;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.AdvertisedAddress;
+import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.DefaultRoute;
 import io.trireme.deploy.config.EtcdDoor;
 import io.trireme.deploy.config.HostPort;
@@ -50,6 +51,7 @@ import io.trireme.deploy.scheduling.BuiltInScheduler;
 import io.trireme.deploy.scheduling.ExplainRoute;
 import io.trireme.deploy.scheduling.NodeLossExplainer;
 import io.trireme.deploy.scheduling.NodeLossSurvey;
+import io.trireme.deploy.settings.SettingsAdoptedException;
 import io.trireme.deploy.status.ClusterMonitor;
 import io.trireme.deploy.status.ClusterRoutes;
 import io.trireme.deploy.status.ElectedLeases;
@@ -102,9 +104,29 @@ public final class Server implements AutoCloseable {
     /** Starts a server. If a component fails to start, those before it are closed. */
     public static Server open(ServerConfig config, InstantSource clock, RandomGenerator random)
             throws IOException {
+        return open(config, Optional.empty(), clock, random);
+    }
+
+    /**
+     * Starts a server that follows the cluster settings.
+     *
+     * @throws SettingsAdoptedException also as a {@link #fault}: load and open it again
+     */
+    public static Server open(
+            ConfigSource.Loaded loaded, InstantSource clock, RandomGenerator random)
+            throws IOException {
+        return open(loaded.config(), Optional.of(loaded), clock, random);
+    }
+
+    private static Server open(
+            ServerConfig config,
+            Optional<ConfigSource.Loaded> loaded,
+            InstantSource clock,
+            RandomGenerator random)
+            throws IOException {
         var server = new Server();
         try {
-            server.start(config, clock, random);
+            server.start(config, loaded, clock, random);
             return server;
         } catch (RuntimeException | IOException e) {
             server.close();
@@ -112,7 +134,11 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    private void start(ServerConfig config, InstantSource clock, RandomGenerator random)
+    private void start(
+            ServerConfig config,
+            Optional<ConfigSource.Loaded> loaded,
+            InstantSource clock,
+            RandomGenerator random)
             throws IOException {
         // First, since it may find the configuration wrong.
         var issuer = TokenSigning.of(config);
@@ -127,6 +153,7 @@ public final class Server implements AutoCloseable {
 
         var store = parts.add(RatisStore.open(StoreSettings.of(config), metrics));
         fault = store.fault();
+        var settings = parts.add(SettingsWiring.open(loaded, store, clock));
         var encryption = parts.add(new Encryption(config, store));
         var _ = encryption.fault().thenAccept(fault::complete);
         encryption.start();
@@ -228,7 +255,8 @@ public final class Server implements AutoCloseable {
                                 certificates,
                                 backups,
                                 admin::join,
-                                clock));
+                                clock),
+                        settings);
         ApiHandler routes =
                 new ExplainRoute(
                         scheduler, losses, resources.reader(), resources.authorizer(), status);
@@ -274,6 +302,7 @@ public final class Server implements AutoCloseable {
         api.followHealth(store::health);
         certificates.onChange(config.apiCertificate(), api::reloadTls);
         parts.add(certificates).start();
+        settings.start(api, fault);
         monitor.start(api::failingChecks);
         virtualIp.holdWhile(api::ready, () -> store.health().shouldYield());
 
@@ -345,7 +374,7 @@ public final class Server implements AutoCloseable {
                 new LoopbackTransport(api.handler(), User.of(user, User.AUTHENTICATED)));
     }
 
-    private static EtcdConfig etcdConfig(ServerConfig config, EtcdDoor door) {
+    static EtcdConfig etcdConfig(ServerConfig config, EtcdDoor door) {
         var urls = new TreeMap<String, String>();
         door.members().forEach((name, address) -> urls.put(name, "https://" + address));
         return new EtcdConfig(
@@ -386,7 +415,7 @@ public final class Server implements AutoCloseable {
                 .withFrontProxy(KubeletAccess.frontProxy(config, certificates));
     }
 
-    private static ApiServerConfig apiServerConfig(ServerConfig config) {
+    static ApiServerConfig apiServerConfig(ServerConfig config) {
         var http =
                 new HttpServerConfig(
                         config.apiBind().socketAddress(),

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -110,6 +111,30 @@ public final class ClusterMonitor implements AutoCloseable {
         observer.refresh(STOP_CHECK_WAIT);
         ClusterView view = observer.view();
         return view.find(server).flatMap(found -> StopAdvice.findObstacle(found, view));
+    }
+
+    /** Adds this server's settings to its reports. */
+    public void reportSettings(Supplier<SettingsReport> source) {
+        parts.own().reportSettings(source);
+    }
+
+    /** Each member's settings as of the last poll; empty if it is unreachable or reports none. */
+    public SortedMap<String, Optional<SettingsReport>> settings() {
+        var reports = new TreeMap<String, Optional<SettingsReport>>();
+        for (ServerView server : observer.view().servers()) {
+            reports.put(
+                    server.name(),
+                    server.details()
+                            .filter(_ -> server.isReachable())
+                            .flatMap(details -> details.setup().settings()));
+        }
+        return reports;
+    }
+
+    /** Like {@link #settings}, after a new poll. */
+    public SortedMap<String, Optional<SettingsReport>> pollSettings() throws InterruptedException {
+        observer.refresh(STOP_CHECK_WAIT);
+        return settings();
     }
 
     /** Has every document of the cluster extended. Call it before {@link #start}. */

@@ -30,6 +30,7 @@ public final class OwnReport {
     private final Supplier<ArchiveStatus> archive;
     private final OwnHealth health;
     private volatile Supplier<String> notReady = () -> "the server is starting";
+    private volatile Supplier<Optional<SettingsReport>> settings = Optional::empty;
 
     // Guarded by this.
     private long[] writeCounts;
@@ -61,6 +62,10 @@ public final class OwnReport {
                         failingChecks.get().entrySet().stream()
                                 .map(check -> check.getKey() + ": " + check.getValue())
                                 .collect(Collectors.joining("; "));
+    }
+
+    void reportSettings(Supplier<SettingsReport> source) {
+        settings = () -> Optional.of(source.get());
     }
 
     ServerReport of(StoreStatus status) {
@@ -107,7 +112,8 @@ public final class OwnReport {
                 notReady.get(),
                 new ServerReport.Setup(
                         config.scheduler().enabled(),
-                        config.controllers().failover().fastGracePeriod().isPresent()),
+                        config.controllers().failover().fastGracePeriod().isPresent(),
+                        settings.get()),
                 new ServerReport.Certificates(
                         certificates.findExpiry(), certificates.isRenewable()),
                 new ServerReport.Backups(

@@ -56,8 +56,16 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
 
     /**
      * @param scheduler whether it runs the built-in scheduler
+     * @param settings empty from an older server
      */
-    record Setup(boolean scheduler, boolean fastFailover) {}
+    record Setup(
+            boolean scheduler,
+            boolean fastFailover,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SettingsReport> settings) {
+        Setup(boolean scheduler, boolean fastFailover) {
+            this(scheduler, fastFailover, Optional.empty());
+        }
+    }
 
     /**
      * @param renewable whether it has the CA keys to renew them

@@ -1,0 +1,140 @@
+package io.trireme.deploy.server;
+
+import io.trireme.apiserver.ApiHandler;
+import io.trireme.apiserver.http.ServerStartException;
+import io.trireme.apiserver.server.ApiServer;
+import io.trireme.deploy.archive.Archive;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ConfigSource;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.operations.Operation;
+import io.trireme.deploy.operations.OperationKind;
+import io.trireme.deploy.scheduling.BuiltInScheduler;
+import io.trireme.deploy.settings.SettingsChange;
+import io.trireme.deploy.settings.SettingsFollower;
+import io.trireme.deploy.settings.SettingsOperation;
+import io.trireme.deploy.settings.SettingsRoute;
+import io.trireme.deploy.settings.SettingsTarget;
+import io.trireme.deploy.store.StoreSettings;
+import io.trireme.store.Store;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Connects the cluster settings to a server's readers and components. A server that was not read
+ * from a file, such as an embedded one, has none.
+ */
+final class SettingsWiring implements SettingsTarget, AutoCloseable {
+    private final CompletableFuture<ApiServer> api = new CompletableFuture<>();
+
+    // Set while the server opens, before the API server is.
+    private Optional<SettingsFollower> follower = Optional.empty();
+    private OperationWiring.Parts parts;
+    private Supplier<Optional<Operation>> operation;
+
+    /**
+     * @throws io.trireme.deploy.settings.SettingsAdoptedException if the configuration is outdated
+     */
+    static SettingsWiring open(
+            Optional<ConfigSource.Loaded> loaded, Store store, InstantSource clock) {
+        var wiring = new SettingsWiring();
+        wiring.follower = loaded.map(one -> new SettingsFollower(one, store, wiring, clock));
+        wiring.follower.ifPresent(SettingsFollower::adoptAtStart);
+        return wiring;
+    }
+
+    void register(
+            OperationWiring.Parts parts,
+            Supplier<Optional<Operation>> operation,
+            List<OperationKind> kinds,
+            List<UnaryOperator<ApiHandler>> routes) {
+        this.parts = parts;
+        this.operation = operation;
+        if (follower.isEmpty()) {
+            return;
+        }
+        var monitor = parts.monitor();
+        var route = new SettingsRoute(follower.get(), monitor::pollSettings);
+        kinds.add(new SettingsOperation(follower.get(), monitor::pollSettings, parts.clock()));
+        routes.add(route::before);
+        monitor.reportSettings(follower.get()::report);
+        monitor.extendDocuments(
+                cluster -> {
+                    if (!isChanging()) {
+                        route.view(monitor.settings())
+                                .warnings()
+                                .forEach(cluster.withArrayProperty("warnings")::add);
+                    }
+                });
+    }
+
+    private boolean isChanging() {
+        return operation
+                .get()
+                .filter(one -> one.active() && one.plan().kind().equals(SettingsChange.KIND))
+                .isPresent();
+    }
+
+    void start(ApiServer opened, CompletableFuture<Throwable> fault) {
+        api.complete(opened);
+        follower.ifPresent(one -> one.start(this::isChanging, fault::complete));
+    }
+
+    @Override
+    public void validate(ServerConfig next) throws IOException {
+        try {
+            var _ = StoreSettings.of(next);
+            var _ = TokenSigning.of(next);
+            var _ = BuiltInScheduler.of(next.scheduler());
+            var _ = AuthorizationFile.read(next.authorizationConfig());
+            var _ = KubeletAccess.upstream(next);
+            var _ = next.etcd().map(etcd -> Server.etcdConfig(next, etcd));
+            ApiServer.validateFiles(Server.apiServerConfig(next), next.tokens().issuer());
+        } catch (ServerStartException | IllegalArgumentException e) {
+            throw new ConfigException(e.getMessage(), e);
+        }
+        parts.encryption().validate(next.encryption());
+        // An archive that is away for a while must not prevent other changes.
+        var offSite = next.backups().archive().offSite();
+        if (!offSite.equals(parts.config().backups().archive().offSite())) {
+            offSite.ifPresent(Archive::validate);
+        }
+    }
+
+    @Override
+    public boolean canApply(String key, ServerConfig next) throws IOException {
+        return switch (key) {
+            case "token-file", "audit-policy-file", "backup-retention" -> true;
+            case "authentication-config" -> {
+                var file = next.authentication().configFile();
+                yield file.isPresent() && api.join().authentication().canSwitchTo(file.get());
+            }
+            default -> false;
+        };
+    }
+
+    @Override
+    public void apply(String key, ServerConfig next) {
+        switch (key) {
+            case "token-file" -> api.join().reloadTokenFile(Server.apiServerConfig(next));
+            case "audit-policy-file" -> api.join().reloadAuditPolicy(Server.apiServerConfig(next));
+            case "backup-retention" -> parts.backups().retain(next.backups().retention());
+            case "authentication-config" ->
+                    api.join()
+                            .authentication()
+                            .switchTo(next.authentication().configFile().orElseThrow());
+            default -> throw new IllegalArgumentException(key + " needs a restart");
+        }
+    }
+
+    @Override
+    public void close() {
+        follower.ifPresent(SettingsFollower::close);
+    }
+}

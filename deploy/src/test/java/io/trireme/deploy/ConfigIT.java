@@ -1,0 +1,235 @@
+package io.trireme.deploy;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.client.ApiCall;
+import io.trireme.client.http.HttpTransport;
+import io.trireme.client.http.HttpTransportConfig;
+import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.ConfigSource;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.config.SettingsCopy;
+import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.deploy.server.Server;
+import io.trireme.deploy.settings.SettingsAdoptedException;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** {@code trireme config} with three servers in this process, for changes without a restart. */
+final class ConfigIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final String TOKEN = "t0ken-of-ann";
+
+    @TempDir private Path directory;
+    private LocalCluster cluster;
+    private List<String> names;
+    private final Map<String, Server> servers = new TreeMap<>();
+
+    @AfterEach
+    void stop() {
+        servers.values().forEach(Server::close);
+    }
+
+    @Test
+    void settingsReachEveryServerAndOutlastTheQuorum() throws Exception {
+        cluster = LocalCluster.forThisProcess(directory, 3);
+        names = cluster.layout().servers().stream().map(one -> one.name()).toList();
+        // One path with another content on the last server, as after an edit on one machine.
+        Path policy = directory.resolve("policy.yaml");
+        for (String name : names) {
+            Files.writeString(policy, policy(name.equals(names.getLast()) ? "None" : "Metadata"));
+            Files.writeString(
+                    cluster.configurationFile(name),
+                    "audit-policy-file: %s\n".formatted(policy),
+                    StandardOpenOption.APPEND);
+            start(name);
+        }
+        for (Server server : servers.values()) {
+            server.ready().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        }
+
+        reportsDrift();
+        rejectsBadInput();
+        setsLive();
+        unsets();
+        serverWithoutACopyTakesTheStores();
+        startsWithoutAQuorum();
+    }
+
+    private void reportsDrift() {
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertHas("(content 2)", run(1, "config", "diff")));
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () ->
+                                assertHas(
+                                        "the servers differ in audit-policy-file",
+                                        run(0, "status")));
+    }
+
+    private void rejectsBadInput() throws IOException {
+        assertHas("ServiceCIDR", run(78, "config", "set", "service-cidr=10.1.0.0/16"));
+        assertHas("must be a number", run(1, "config", "set", "backup-retention=many"));
+        assertHas("shorter than lease-duration", run(1, "config", "set", "lease-duration=2s"));
+        assertHas(
+                "no such file",
+                run(78, "config", "set", "token-file=" + directory.resolve("none")));
+        Path wrong = Files.writeString(directory.resolve("wrong.yaml"), "kind: Wrong\n");
+        for (String key :
+                List.of(
+                        "token-file",
+                        "audit-policy-file",
+                        "audit-webhook-config-file",
+                        "authentication-config",
+                        "authentication-token-webhook-config-file",
+                        "authorization-config",
+                        "scheduler-config",
+                        "encryption-provider-config")) {
+            assertHas(wrong.toString(), run(1, "config", "set", key + "=" + wrong));
+        }
+        assertHas(
+                "credentials",
+                run(
+                        1,
+                        "config",
+                        "set",
+                        "archive-url=s3://bucket?endpoint=http://127.0.0.1:1&credentials="
+                                + wrong));
+        assertHas(
+                "restart " + names.getFirst(),
+                run(0, "config", "set", "lease-duration=9s", "--dry-run"));
+        assertHas("No operation has run", run(0, "operation", "status"));
+    }
+
+    private void setsLive() throws Exception {
+        Path tokens =
+                Files.writeString(
+                        directory.resolve("tokens.csv"),
+                        "\uFEFF" + TOKEN + ",ann,1,system:masters\r\n");
+        Path policy = Files.writeString(directory.resolve("new.yaml"), policy("RequestResponse"));
+        String[] set = {
+            "config",
+            "set",
+            "token-file=" + tokens,
+            "audit-policy-file=" + policy,
+            "backup-retention=3",
+            "--yes"
+        };
+        assertEquals(401, callWithToken(names.getFirst()));
+
+        String printed = run(0, set);
+
+        assertHas("without a restart", printed);
+        for (String name : names) {
+            assertEquals(200, callWithToken(name));
+            Path log = cluster.configuration(name).audit().log().orElseThrow();
+            await().atMost(LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> Files.readString(log).contains("\"level\":\"RequestResponse\""));
+            assertFalse(Files.readString(log).contains(TOKEN));
+        }
+        String shown = run(0, "config", "get");
+        assertTrue(shown.matches("(?s).*backup-retention +3 +cluster setting +all.*"), shown);
+        assertFalse((printed + run(0, "config", "get", "--all", "-o", "json")).contains(TOKEN));
+        assertHas("No differences", run(0, "config", "diff"));
+        assertHas("Nothing to do", run(0, set));
+        assertNotInData();
+    }
+
+    private void assertNotInData() throws IOException {
+        try (var files = Files.walk(cluster.configuration(names.getFirst()).dataDir())) {
+            for (Path file :
+                    files.filter(one -> one.getFileName().toString().startsWith("log_")).toList()) {
+                assertFalse(Files.readString(file, StandardCharsets.ISO_8859_1).contains(TOKEN));
+            }
+        }
+    }
+
+    private void unsets() {
+        assertHas("becomes 8 (default)", run(0, "config", "unset", "backup-retention", "--yes"));
+        assertEquals(8, cluster.configuration(names.getLast()).backups().retention());
+        assertHas("is no cluster setting", run(0, "config", "unset", "backup-retention"));
+    }
+
+    private void serverWithoutACopyTakesTheStores() throws Exception {
+        String name = names.getLast();
+        ServerConfig config = cluster.configuration(name);
+        servers.remove(name).close();
+        Files.delete(SettingsCopy.file(config.pkiDir(), name));
+        PrivateFolder.delete(SettingsCopy.directory(config.pkiDir(), name));
+
+        assertThrows(SettingsAdoptedException.class, () -> start(name));
+
+        assertEquals(config.tokenFile(), cluster.configuration(name).tokenFile());
+    }
+
+    private void startsWithoutAQuorum() throws Exception {
+        servers.values().forEach(Server::close);
+        servers.clear();
+
+        start(names.getLast());
+
+        await().atMost(LIMIT).ignoreExceptions().until(() -> callWithToken(names.getLast()) == 200);
+        assertHas("cluster setting", run(0, "config", "get", "token-file"));
+    }
+
+    private void start(String name) throws IOException {
+        var loaded = new ConfigSource(cluster.configurationFile(name), List.of()).load();
+        servers.put(name, Server.open(loaded, InstantSource.system(), new SecureRandom()));
+    }
+
+    private int callWithToken(String name) throws Exception {
+        ServerConfig config = cluster.configuration(name);
+        var tls = TlsContexts.trusting(Files.readAllBytes(config.clientCa()));
+        try (var client =
+                new HttpTransport(
+                        HttpTransportConfig.of(
+                                List.of(URI.create("https://" + config.apiBind())), tls))) {
+            var headers = new TreeMap<>(Map.of("authorization", "Bearer " + TOKEN));
+            return client.call(new ApiCall("GET", "/trireme/v1/status", headers, new byte[0]))
+                    .status();
+        }
+    }
+
+    private String run(int exitCode, String... arguments) {
+        var command = new CommandRun();
+        String config = "--config=" + cluster.configurationFile(names.getFirst());
+        int code =
+                command.run(
+                        Stream.concat(Stream.of(arguments), Stream.of(config))
+                                .toArray(String[]::new));
+        String printed = command.out + "" + command.err;
+        assertEquals(exitCode, code, printed);
+        return printed;
+    }
+
+    private static void assertHas(String part, String text) {
+        assertTrue(text.contains(part), text);
+    }
+
+    private static String policy(String level) {
+        return "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: %s}]\n".formatted(level);
+    }
+}
