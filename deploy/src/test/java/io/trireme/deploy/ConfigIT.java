@@ -14,6 +14,7 @@ import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SettingsCopy;
+import io.trireme.deploy.operations.RunnerStarter;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.server.Server;
 import io.trireme.deploy.settings.SettingsAdoptedException;
@@ -39,7 +40,7 @@ import java.util.stream.Stream;
 
 /** {@code trireme config} with three servers in this process, for changes without a restart. */
 final class ConfigIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String TOKEN = "t0ken-of-ann";
 
     @TempDir private Path directory;
@@ -197,7 +198,13 @@ final class ConfigIT {
 
     private void start(String name) throws IOException {
         var loaded = new ConfigSource(cluster.configurationFile(name), List.of()).load();
-        servers.put(name, Server.open(loaded, InstantSource.system(), new SecureRandom()));
+        servers.put(
+                name,
+                Server.open(
+                        loaded,
+                        InstantSource.system(),
+                        new SecureRandom(),
+                        RunnerStarter.EMBEDDED));
     }
 
     private int callWithToken(String name) throws Exception {
@@ -215,11 +222,10 @@ final class ConfigIT {
 
     private String run(int exitCode, String... arguments) {
         var command = new CommandRun();
-        String config = "--config=" + cluster.configurationFile(names.getFirst());
+        String dir = "--dir=" + directory;
         int code =
                 command.run(
-                        Stream.concat(Stream.of(arguments), Stream.of(config))
-                                .toArray(String[]::new));
+                        Stream.concat(Stream.of(arguments), Stream.of(dir)).toArray(String[]::new));
         String printed = command.out + "" + command.err;
         assertEquals(exitCode, code, printed);
         return printed;

@@ -5,6 +5,7 @@ import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.host.RunnerStarters;
 import io.trireme.deploy.memory.HeapWatch;
 import io.trireme.deploy.memory.IdleMemory;
 import io.trireme.deploy.pki.CertificateCheck;
@@ -131,7 +132,12 @@ public final class ServerCommand implements Callable<Integer> {
     private void open(ConfigSource.Loaded loaded) throws IOException {
         Server server;
         try {
-            server = Server.open(loaded, InstantSource.system(), new SecureRandom());
+            server =
+                    Server.open(
+                            loaded,
+                            InstantSource.system(),
+                            new SecureRandom(),
+                            RunnerStarters.ofServer(file));
         } catch (SettingsAdoptedException _) {
             open(load());
             return;

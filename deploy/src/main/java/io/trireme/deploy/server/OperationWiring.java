@@ -14,6 +14,9 @@ import io.trireme.deploy.operations.OperationKind;
 import io.trireme.deploy.operations.OperationLoops;
 import io.trireme.deploy.operations.OperationRoutes;
 import io.trireme.deploy.operations.Operations;
+import io.trireme.deploy.operations.RunnerStarter;
+import io.trireme.deploy.operations.TaskNotifier;
+import io.trireme.deploy.restart.RestartKind;
 import io.trireme.deploy.status.ClusterMonitor;
 import io.trireme.store.ratis.RatisStore;
 
@@ -53,7 +56,7 @@ final class OperationWiring {
             Supplier<ApiClient> admin,
             InstantSource clock) {}
 
-    OperationWiring(Parts parts, SettingsWiring settings) {
+    OperationWiring(Parts parts, RunnerStarter runners, SettingsWiring settings) {
         this.parts = parts;
         var cluster =
                 new ObservedCluster(
@@ -61,10 +64,18 @@ final class OperationWiring {
                         parts.resources().reader(),
                         parts.monitor()::findStopObstacle);
         var kinds = new ArrayList<OperationKind>();
+        kinds.add(new RestartKind(runners.isLocal(), parts.admin()));
         settings.register(parts, this::findOperation, kinds, routes);
         operations =
                 new Operations(
                         parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
+        observers.add(
+                new TaskNotifier(
+                        operations,
+                        parts.config().name(),
+                        runners,
+                        parts.resources().reader(),
+                        parts.admin()));
         routes.add(new OperationRoutes(operations)::before);
         parts.monitor().extendDocuments(this::describe);
     }
@@ -74,7 +85,6 @@ final class OperationWiring {
     }
 
     private void describe(ObjectNode cluster) {
-        cluster.putNull("operation");
         operations
                 .findStatus()
                 .ifPresent(

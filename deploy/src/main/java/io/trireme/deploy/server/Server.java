@@ -43,6 +43,7 @@ import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.loopback.LoopbackTransport;
 import io.trireme.deploy.monitoring.MonitoringRoutes;
 import io.trireme.deploy.monitoring.ResourceMetrics;
+import io.trireme.deploy.operations.RunnerStarter;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.RequestSigner;
 import io.trireme.deploy.roles.Roles;
@@ -99,32 +100,40 @@ public final class Server implements AutoCloseable {
     private CompletableFuture<Throwable> fault = new CompletableFuture<>();
     private final CompletableFuture<Void> firstReady = new CompletableFuture<>();
 
-    private Server() {}
+    private final RunnerStarter runners;
+
+    private Server(RunnerStarter runners) {
+        this.runners = runners;
+    }
 
     /** Starts a server. If a component fails to start, those before it are closed. */
     public static Server open(ServerConfig config, InstantSource clock, RandomGenerator random)
             throws IOException {
-        return open(config, Optional.empty(), clock, random);
+        return open(config, Optional.empty(), clock, random, RunnerStarter.EMBEDDED);
     }
 
     /**
-     * Starts a server that follows the cluster settings.
+     * Starts a server that follows the cluster settings, and that operations can restart.
      *
      * @throws SettingsAdoptedException also as a {@link #fault}: load and open it again
      */
     public static Server open(
-            ConfigSource.Loaded loaded, InstantSource clock, RandomGenerator random)
+            ConfigSource.Loaded loaded,
+            InstantSource clock,
+            RandomGenerator random,
+            RunnerStarter runners)
             throws IOException {
-        return open(loaded.config(), Optional.of(loaded), clock, random);
+        return open(loaded.config(), Optional.of(loaded), clock, random, runners);
     }
 
     private static Server open(
             ServerConfig config,
             Optional<ConfigSource.Loaded> loaded,
             InstantSource clock,
-            RandomGenerator random)
+            RandomGenerator random,
+            RunnerStarter runners)
             throws IOException {
-        var server = new Server();
+        var server = new Server(runners);
         try {
             server.start(config, loaded, clock, random);
             return server;
@@ -256,6 +265,7 @@ public final class Server implements AutoCloseable {
                                 backups,
                                 admin::join,
                                 clock),
+                        runners,
                         settings);
         ApiHandler routes =
                 new ExplainRoute(

@@ -28,12 +28,20 @@ import java.util.Map;
  * Restarts a server with or without a change's settings. The server has stored them itself; this
  * process, which may be root, only sets and removes the {@link SettingsCopy#trialLink}.
  */
-public record SettingsRestart(Host host) implements HostExtension {
+public final class SettingsRestart implements HostExtension {
     private static final Logger log = LoggerFactory.getLogger(SettingsRestart.class);
 
     // The contents of the state file, which exists while the server may run with a trial.
     private static final String STARTING = "starting";
     private static final String STARTED = "started";
+
+    private final Host host;
+    private final OperationsClient operations;
+
+    public SettingsRestart(Host host) {
+        this.host = host;
+        this.operations = new OperationsClient(new JsonClient(host.connector()));
+    }
 
     @Override
     public Map<String, Action> actions() {
@@ -85,9 +93,9 @@ public record SettingsRestart(Host host) implements HostExtension {
             return false;
         }
         boolean changing;
-        try (var json = new JsonClient(host.connector())) {
+        try {
             changing =
-                    new OperationsClient(json)
+                    operations
                             .find("")
                             .filter(
                                     one ->
@@ -110,6 +118,7 @@ public record SettingsRestart(Host host) implements HostExtension {
         if (!changing) {
             removeLink();
             Files.delete(state());
+            operations.json().close();
         }
         return changing;
     }
