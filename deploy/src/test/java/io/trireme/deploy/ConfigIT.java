@@ -3,10 +3,11 @@ package io.trireme.deploy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.client.ApiCall;
+import io.trireme.client.ApiResponse;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
@@ -43,6 +44,9 @@ final class ConfigIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String TOKEN = "t0ken-of-ann";
 
+    private static final String AUTHENTICATION =
+            "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfiguration\n";
+
     @TempDir private Path directory;
     private LocalCluster cluster;
     private List<String> names;
@@ -59,11 +63,13 @@ final class ConfigIT {
         names = cluster.layout().servers().stream().map(one -> one.name()).toList();
         // One path with another content on the last server, as after an edit on one machine.
         Path policy = directory.resolve("policy.yaml");
+        Path authentication = Files.writeString(directory.resolve("authn.yaml"), AUTHENTICATION);
         for (String name : names) {
             Files.writeString(policy, policy(name.equals(names.getLast()) ? "None" : "Metadata"));
             Files.writeString(
                     cluster.configurationFile(name),
-                    "audit-policy-file: %s\n".formatted(policy),
+                    "audit-policy-file: %s\nauthentication-config: %s\n"
+                            .formatted(policy, authentication),
                     StandardOpenOption.APPEND);
             start(name);
         }
@@ -74,6 +80,7 @@ final class ConfigIT {
         reportsDrift();
         rejectsBadInput();
         setsLive();
+        switchesAuthentication();
         unsets();
         serverWithoutACopyTakesTheStores();
         startsWithoutAQuorum();
@@ -168,6 +175,26 @@ final class ConfigIT {
         }
     }
 
+    private void switchesAuthentication() throws IOException {
+        Path file =
+                Files.writeString(
+                        directory.resolve("next.yaml"),
+                        AUTHENTICATION + "anonymous: {enabled: false}\n");
+        String setting = "authentication-config=" + file;
+        assertHas("restart " + names.getFirst(), run(0, "config", "set", setting, "--dry-run"));
+
+        Files.writeString(file, AUTHENTICATION + "jwt: []\n");
+        assertHas("without a restart", run(0, "config", "set", setting, "--yes"));
+
+        await().atMost(LIMIT)
+                .until(
+                        () ->
+                                new String(
+                                                call(names.getLast(), "/metrics").body(),
+                                                StandardCharsets.UTF_8)
+                                        .contains("automatic_reloads_total{status=\"success\"} 1"));
+    }
+
     private void unsets() {
         assertHas("becomes 8 (default)", run(0, "config", "unset", "backup-retention", "--yes"));
         assertEquals(8, cluster.configuration(names.getLast()).backups().retention());
@@ -181,7 +208,16 @@ final class ConfigIT {
         Files.delete(SettingsCopy.file(config.pkiDir(), name));
         PrivateFolder.delete(SettingsCopy.directory(config.pkiDir(), name));
 
-        assertThrows(SettingsAdoptedException.class, () -> start(name));
+        Throwable reason;
+        try {
+            start(name);
+            // Its store has applied the settings only after the start.
+            reason = servers.get(name).fault().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        } catch (SettingsAdoptedException e) {
+            reason = e;
+        }
+
+        assertInstanceOf(SettingsAdoptedException.class, reason);
 
         assertEquals(config.tokenFile(), cluster.configuration(name).tokenFile());
     }
@@ -208,6 +244,10 @@ final class ConfigIT {
     }
 
     private int callWithToken(String name) throws Exception {
+        return call(name, "/trireme/v1/status").status();
+    }
+
+    private ApiResponse call(String name, String path) throws Exception {
         ServerConfig config = cluster.configuration(name);
         var tls = TlsContexts.trusting(Files.readAllBytes(config.clientCa()));
         try (var client =
@@ -215,8 +255,7 @@ final class ConfigIT {
                         HttpTransportConfig.of(
                                 List.of(URI.create("https://" + config.apiBind())), tls))) {
             var headers = new TreeMap<>(Map.of("authorization", "Bearer " + TOKEN));
-            return client.call(new ApiCall("GET", "/trireme/v1/status", headers, new byte[0]))
-                    .status();
+            return client.call(new ApiCall("GET", path, headers, new byte[0]));
         }
     }
 

@@ -157,7 +157,7 @@ final class RestoreOptions {
                 "settings",
                 source.secrets().isPresent()
                         ? "the old cluster's"
-                        : "the defaults, because the old cluster's need --recovery-key");
+                        : "the defaults, because the old cluster's need --recovery-key; those of `config set` are kept");
         BackupText.line(out, "warning", BackupSettings.NOT_RESTORED + " with `up --set`");
         if (!explained(source)) {
             return;

@@ -37,7 +37,7 @@ public record BackupSettings(
     /** The notice of every restore, because a cluster without these starts and seems complete. */
     public static final String NOT_RESTORED =
             "a backup has no audit policy, audit webhook, OIDC, token, authorization or scheduler"
-                    + " files; if the old cluster used any, set them again";
+                    + " files, except those of `trireme config set`; if the old cluster used others, set them again";
 
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofDays(365);

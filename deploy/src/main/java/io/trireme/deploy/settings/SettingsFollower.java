@@ -114,9 +114,9 @@ public final class SettingsFollower implements AutoCloseable {
                 tidyStore();
             }
         }
-        return own.copy().isEmpty() && stored.store().status().role() == StoreStatus.Role.LISTENER
-                ? JOINING_PERIOD
-                : PERIOD;
+        StoreStatus.Role role = stored.store().status().role();
+        boolean joining = role == StoreStatus.Role.STARTING || role == StoreStatus.Role.LISTENER;
+        return joining && own.copy().isEmpty() ? JOINING_PERIOD : PERIOD;
     }
 
     private boolean differs(Optional<ClusterSettings> settings) {
