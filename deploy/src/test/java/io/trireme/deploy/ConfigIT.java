@@ -89,12 +89,10 @@ final class ConfigIT {
     private void reportsDrift() {
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertHas("(content 2)", run(1, "config", "diff")));
-        await().atMost(LIMIT)
-                .untilAsserted(
-                        () ->
-                                assertHas(
-                                        "the servers differ in audit-policy-file",
-                                        run(0, "status")));
+        // Its exit code is 1 here: on loopback, it cannot find the other servers' ports.
+        var status = new CommandRun();
+        var _ = status.run("status", "--config=" + cluster.configurationFile(names.getFirst()));
+        assertHas("warning: the servers differ in audit-policy-file", status.out.toString());
     }
 
     private void rejectsBadInput() throws IOException {
