@@ -4,7 +4,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -38,37 +37,12 @@ public record BackupSettings(
     /** The notice of every restore, because a cluster without these starts and seems complete. */
     public static final String NOT_RESTORED =
             "a backup has no audit policy, audit webhook, OIDC, token, authorization or scheduler"
-                    + " files; if the old cluster used any, set them again";
+                    + " files, except those of `trireme config set`; if the old cluster used others, set them again";
 
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofDays(365);
     private static final int RETENTION_DEFAULT = 8;
     private static final int RETENTION_MAX = 10_000;
-
-    /** Keys that describe one machine or one incarnation of the cluster. */
-    private static final Set<String> LOCAL_KEYS =
-            Set.of(
-                    "name",
-                    "cluster-id",
-                    "data-dir",
-                    "pki-dir",
-                    "members",
-                    "join",
-                    "api-bind",
-                    "api-advertise",
-                    "etcd-bind",
-                    "etcd-members",
-                    "token-file",
-                    "authorization-config",
-                    "scheduler-config",
-                    "audit-policy-file",
-                    "audit-log-path",
-                    "audit-webhook-config-file",
-                    "authentication-config",
-                    "authentication-token-webhook-config-file",
-                    EncryptionSettings.PROVIDER_CONFIG,
-                    EncryptionSettings.ALLOW_MISSING_KEYS,
-                    "backup-dir");
 
     /** Whether the directory was configured, or the default one can be written. */
     public boolean hasDirectory() {
@@ -102,7 +76,8 @@ public record BackupSettings(
                         || directory.equals(data);
         var archive = ArchiveSettings.load(settings);
         SortedMap<String, String> shared = settings.asArguments();
-        shared.keySet().removeAll(LOCAL_KEYS);
+        shared.keySet()
+                .removeIf(key -> !ConfigKeys.isClusterWide(key) || ConfigKeys.namesFile(key));
         return new BackupSettings(
                 directory,
                 explicit,

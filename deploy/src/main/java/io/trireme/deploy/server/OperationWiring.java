@@ -11,6 +11,7 @@ import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.operations.ObservedCluster;
+import io.trireme.deploy.operations.Operation;
 import io.trireme.deploy.operations.OperationKind;
 import io.trireme.deploy.operations.OperationLoops;
 import io.trireme.deploy.operations.OperationRoutes;
@@ -27,6 +28,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -57,7 +59,7 @@ final class OperationWiring {
             Supplier<ApiClient> admin,
             InstantSource clock) {}
 
-    OperationWiring(Parts parts, RunnerStarter runners) {
+    OperationWiring(Parts parts, RunnerStarter runners, SettingsWiring settings) {
         this.parts = parts;
         var cluster =
                 new ObservedCluster(
@@ -66,6 +68,7 @@ final class OperationWiring {
                         parts.monitor()::findStopObstacle);
         var kinds = new ArrayList<OperationKind>();
         kinds.add(new RestartKind(runners.isLocal(), parts.admin()));
+        settings.register(parts, this::findOperation, kinds, routes);
         operations =
                 new Operations(
                         parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
@@ -87,6 +90,10 @@ final class OperationWiring {
                         parts.config().network().loadBalancerPool());
         routes.add(new AddonRoutes(addons, parts.resources().authorizer())::before);
         parts.monitor().extendDocuments(addons::addWarnings);
+    }
+
+    private Optional<Operation> findOperation() {
+        return operations.find();
     }
 
     private void describe(ObjectNode cluster) {
