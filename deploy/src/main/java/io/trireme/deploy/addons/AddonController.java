@@ -41,9 +41,10 @@ final class AddonController implements AutoCloseable {
             run(Map.of());
         }
         if (leads && fence.isEmpty() && !specs.isEmpty()) {
-            fence = Optional.of(store.takeFence());
-            // A new leader may not have applied the newest specs before.
+            Fence taken = store.takeFence();
+            // An older spec would prune the objects of the newest, so no worker starts before this.
             store.catchUp();
+            fence = Optional.of(taken);
             run(store.localSpecs());
         } else if (leads) {
             run(specs);

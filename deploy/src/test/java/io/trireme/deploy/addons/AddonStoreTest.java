@@ -14,11 +14,15 @@ import io.trireme.deploy.addons.AddonStore.State;
 import io.trireme.deploy.addons.AddonStore.Stored;
 import io.trireme.deploy.addons.Change.Action;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.store.AnswerSpace;
 import io.trireme.store.Bytes;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Consistency;
+import io.trireme.store.RangeOutcome;
+import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
+import io.trireme.store.StoreException;
 import io.trireme.store.Transaction;
 import io.trireme.store.memory.ForwardingStore;
 import io.trireme.store.memory.InMemoryStore;
@@ -51,6 +55,27 @@ final class AddonStoreTest {
         assertFalse(store.erase(former, "a", spec));
         assertTrue(store.writeState(current, "a", FIRST_STATE).isPresent());
         assertTrue(store.erase(current, "a", spec));
+    }
+
+    @Test
+    void newLeaderStartsNoWorkerUntilItHasCaughtUp() {
+        var lagging =
+                new ForwardingStore(keys) {
+                    @Override
+                    public RangeOutcome range(RangeRequest request, AnswerSpace space) {
+                        if (request.consistency() == Consistency.LINEARIZABLE) {
+                            throw new StoreException.Unavailable("no quorum");
+                        }
+                        return super.range(request, space);
+                    }
+                };
+        try (var controller = new AddonController(new AddonStore(lagging), null, null, _ -> true)) {
+            for (int step = 0; step < 2; step++) {
+                assertThrows(
+                        StoreException.Unavailable.class,
+                        () -> controller.step(true, Map.of("a", SPEC)));
+            }
+        }
     }
 
     @Test
