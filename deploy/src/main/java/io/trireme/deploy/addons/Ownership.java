@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The rules for which objects an add-on may apply and delete. Pure. */
 record Ownership(String addon) {
@@ -69,8 +71,24 @@ record Ownership(String addon) {
                 .findFirst();
     }
 
+    /** The claims, and the StatefulSets that own one, as those of an operator may. */
+    static List<JsonNode> withOwningSets(
+            List<? extends JsonNode> claims, List<? extends JsonNode> sets) {
+        Set<JsonNode> owners = ownerUids(claims).collect(Collectors.toSet());
+        return Stream.<JsonNode>concat(
+                        claims.stream(),
+                        sets.stream().filter(set -> owners.contains(set.at("/metadata/uid"))))
+                .toList();
+    }
+
+    private static Stream<JsonNode> ownerUids(List<? extends JsonNode> objects) {
+        return objects.stream()
+                .flatMap(object -> object.at("/metadata/ownerReferences").valueStream())
+                .map(owner -> owner.path("uid"));
+    }
+
     /**
-     * @param claims the PersistentVolumeClaims that the garbage collector might delete with it
+     * @param claims from {@link #withOwningSets}; the garbage collector might delete them with it
      */
     Decision planPrune(
             ObjectRef object,
@@ -90,10 +108,7 @@ record Ownership(String addon) {
         if (object.hasKind("Namespace") && SYSTEM_NAMESPACES.contains(object.name())) {
             return new Decision(Fate.RELEASE, "the cluster needs it");
         }
-        boolean ownsClaim =
-                claims.stream()
-                        .flatMap(claim -> claim.at("/metadata/ownerReferences").valueStream())
-                        .anyMatch(owner -> owner.path("uid").equals(live.at("/metadata/uid")));
+        boolean ownsClaim = ownerUids(claims).anyMatch(live.at("/metadata/uid")::equals);
         if (!ownsClaim && !DATA_KINDS.contains(object.groupKind())) {
             return new Decision(Fate.DELETE, "");
         }

@@ -9,12 +9,14 @@ import io.trireme.deploy.addons.Ownership.Decision;
 
 import tools.jackson.databind.JsonNode;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** The check of an object that has left the manifests, which the plan and the controller share. */
 record Pruner(Ownership ownership, DynamicClient client, ObjectReader reader) {
     private static final GroupResource CLAIMS = new GroupResource("", "persistentvolumeclaims");
+    private static final GroupResource SETS = new GroupResource("apps", "statefulsets");
 
     record Leftover(Resource resource, JsonNode live, Decision decision) {}
 
@@ -36,7 +38,12 @@ record Pruner(Ownership ownership, DynamicClient client, ObjectReader reader) {
                                                 object,
                                                 live,
                                                 others,
-                                                reader.list(CLAIMS, object.namespace()),
+                                                claims(object.namespace()),
                                                 deleteData)));
+    }
+
+    private List<JsonNode> claims(String namespace) {
+        return Ownership.withOwningSets(
+                reader.list(CLAIMS, namespace), reader.list(SETS, namespace));
     }
 }

@@ -67,6 +67,28 @@ final class OwnershipTest {
     }
 
     @Test
+    void ownerOfAStatefulSetIsKeptIfThatOwnsAClaim() {
+        var database = new ObjectRef("example.com", "Database", "default", "a");
+        var sets = List.of(yaml("metadata: {uid: s, ownerReferences: [{uid: u}]}"));
+        var owned = List.of(yaml("metadata: {ownerReferences: [{uid: s}]}"));
+        var retained = List.of(yaml("metadata: {name: data}"));
+
+        assertEquals(
+                Fate.KEEP,
+                WEB.planPrune(database, OWN, Map.of(), Ownership.withOwningSets(owned, sets), false)
+                        .fate());
+        assertEquals(
+                Fate.DELETE,
+                WEB.planPrune(
+                                database,
+                                OWN,
+                                Map.of(),
+                                Ownership.withOwningSets(retained, sets),
+                                false)
+                        .fate());
+    }
+
+    @Test
     void objectThatAnotherAddonWantsIsHandedOver() {
         var other = new State("1", Phase.FAILED, List.of(), List.of(), List.of(SECRET), List.of());
 
