@@ -63,14 +63,21 @@ public final class ManifestFiles {
 
     private static List<Path> list(Path directory) throws IOException {
         try (var files = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
-            return files.filter(file -> file.toString().matches("(?s).*" + EXTENSION))
-                    .filter(file -> !Files.isDirectory(file))
-                    .filter(file -> !isHidden(directory.relativize(file)))
+            return files.filter(file -> !isHidden(directory.relativize(file)))
+                    .filter(ManifestFiles::isManifest)
                     .sorted()
                     .toList();
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
+    }
+
+    private static boolean isManifest(Path file) {
+        // It may stand for a directory of manifests, whose objects would be pruned.
+        if (!Files.exists(file)) {
+            throw new ConfigException(file + " is a broken link, or cannot be read");
+        }
+        return file.toString().matches("(?s).*" + EXTENSION) && !Files.isDirectory(file);
     }
 
     private static boolean isHidden(Path relative) {
@@ -90,11 +97,15 @@ public final class ManifestFiles {
         } catch (IOException e) {
             throw new ConfigException(e.getMessage(), e);
         }
+        // A generator that fails leaves such a file, and its objects would be pruned.
+        if (text.isBlank()) {
+            throw new ConfigException(file + " is empty");
+        }
         manifests.addAll(ManifestText.parse(file, text));
     }
 
     private String finish(String source, String namespace) {
-        // Without this check, a generator that fails and prints nothing would prune everything.
+        // Without this check, a template that yields only comments would prune everything.
         if (manifests.isEmpty()) {
             throw new ConfigException(source + " holds no objects");
         }

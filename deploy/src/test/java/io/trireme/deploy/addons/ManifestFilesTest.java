@@ -11,6 +11,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.deploy.config.ConfigException;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -136,6 +137,28 @@ final class ManifestFilesTest {
         assertEquals(
                 List.of(Path.of("a/c.yaml") + ":1 configmap n8", "b.YML:1 configmap n5"),
                 places(Bundle.unpack(ManifestFiles.pack(directory, "default")).manifests()));
+    }
+
+    @Test
+    void directoryWithAnEmptyFileIsRejected() throws IOException {
+        Files.writeString(directory.resolve("a.yaml"), ONE);
+        Files.writeString(directory.resolve("b.yaml"), "\n");
+
+        assertEquals("b.yaml is empty", rejectionOfDirectory());
+    }
+
+    @Test
+    @Tag("linux")
+    void directoryWithABrokenLinkIsRejected() throws IOException {
+        Files.writeString(directory.resolve("a.yaml"), ONE);
+        Path link = Files.createSymbolicLink(directory.resolve("more"), Path.of("absent"));
+
+        assertEquals(link + " is a broken link, or cannot be read", rejectionOfDirectory());
+    }
+
+    private String rejectionOfDirectory() {
+        return assertThrows(ConfigException.class, () -> ManifestFiles.pack(directory, "default"))
+                .getMessage();
     }
 
     @Test
