@@ -30,7 +30,10 @@ record Cordons(Supplier<ApiClient> admin) {
             patch(api, node.get(), Optional.of(attempt.claim().operation()));
         }
         var drain = new Drain(api, attempt.machine());
-        for (var left = drain.evictAll(); !left.isEmpty(); left = drain.evictAll()) {
+        var pods = drain.podsToEvict();
+        for (var left = drain.evictRemaining(pods);
+                !left.isEmpty();
+                left = drain.evictRemaining(pods)) {
             attempt.report(describe(left));
             Thread.sleep(PAUSE);
         }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The eviction of a node's pods, within their disruption budgets. */
 public record Drain(ApiClient api, String node) {
@@ -39,8 +40,25 @@ public record Drain(ApiClient api, String node) {
      * Tries to evict each pod once. Returns a line for each that is left; none if it is drained.
      */
     public List<String> evictAll() throws InterruptedException {
+        return evictEach(podsToEvict());
+    }
+
+    /**
+     * Like {@link #evictAll}, for those of some pods that are still there. The replacement of a pod
+     * that tolerates the cordon may land on the same node, so evicting it too would never end.
+     */
+    List<String> evictRemaining(List<Pod> first) throws InterruptedException {
+        Set<String> uids = first.stream().map(Drain::uid).collect(Collectors.toSet());
+        return evictEach(podsToEvict().stream().filter(pod -> uids.contains(uid(pod))).toList());
+    }
+
+    private static String uid(Pod pod) {
+        return pod.getMetadata().getUid();
+    }
+
+    private List<String> evictEach(List<Pod> pods) throws InterruptedException {
         var waiting = new ArrayList<String>();
-        for (Pod pod : podsToEvict()) {
+        for (Pod pod : pods) {
             ObjectKey key = ObjectKey.of(pod);
             try {
                 if (pod.getMetadata().getDeletionTimestamp() == null) {

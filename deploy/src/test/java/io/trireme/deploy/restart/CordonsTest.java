@@ -167,6 +167,22 @@ final class CordonsTest {
     }
 
     @Test
+    void replacementOnTheSameNodeDoesNotHoldUpTheDrain() throws Exception {
+        send("POST", "/api/v1/namespaces", "{'metadata':{'name':'shop'}}");
+        send("POST", "/api/v1/namespaces/shop/serviceaccounts", "{'metadata':{'name':'default'}}");
+        createPod("web");
+        var drain = new Drain(api, "n");
+        List<Pod> first = drain.podsToEvict();
+        assertEquals(List.of("shop/web is terminating"), drain.evictRemaining(first));
+
+        send("DELETE", "/api/v1/namespaces/shop/pods/web", "{'gracePeriodSeconds':0}");
+        createPod("web");
+
+        assertEquals(List.of(), drain.evictRemaining(first));
+        assertFalse(isEvicted("web"));
+    }
+
+    @Test
     void budgetHoldsItsPodAndAnAbortEndsTheDrain() throws Exception {
         createNode(false);
         send("POST", "/api/v1/namespaces", "{'metadata':{'name':'shop'}}");
