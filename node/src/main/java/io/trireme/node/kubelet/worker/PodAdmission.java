@@ -103,7 +103,11 @@ final class PodAdmission {
         List<Pod> victims;
         synchronized (this) {
             Optional<Problem> rejection = tryAdmit(pod, current);
-            victims = rejection.isEmpty() ? List.of() : plan(pod, current).victimsFor(pod);
+            // Preemption frees what pods request, which does not help a pod that is too large.
+            victims =
+                    rejection.isEmpty() || findTooLarge(pod).isPresent()
+                            ? List.of()
+                            : plan(pod, current).victimsFor(pod);
             if (victims.isEmpty()) {
                 return rejection;
             }
@@ -121,15 +125,18 @@ final class PodAdmission {
         return Optional.empty();
     }
 
-    private synchronized Optional<Problem> tryAdmit(Pod pod, Node current) {
+    private synchronized Optional<Problem> findTooLarge(Pod pod) {
         long takenBytes =
                 running.get().stream()
                         .filter(other -> !PodStates.finished(other))
                         .mapToLong(other -> admitted.getOrDefault(other.getMetadata().getUid(), 0L))
                         .sum();
+        return PodFootprint.findRejection(pod, takenBytes);
+    }
+
+    private synchronized Optional<Problem> tryAdmit(Pod pod, Node current) {
         Optional<Problem> rejection =
-                PodFootprint.findRejection(pod, takenBytes)
-                        .or(() -> plan(pod, current).findRejection(pod));
+                findTooLarge(pod).or(() -> plan(pod, current).findRejection(pod));
         if (rejection.isEmpty()) {
             reserve(pod);
         }

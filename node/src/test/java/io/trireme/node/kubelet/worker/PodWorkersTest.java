@@ -669,6 +669,28 @@ final class PodWorkersTest {
     }
 
     @Test
+    void criticalPodThatIsTooLargePreemptsNothing() {
+        start();
+        create("web", "Burstable");
+        awaitPod("web", PodStates::ready);
+        String more =
+                IntStream.range(0, 256)
+                        .mapToObj(i -> ",{`name`:`c" + i + "`,`image`:`app:1`}")
+                        .collect(Collectors.joining());
+        node.server.add(
+                FakeNode.parse(
+                        Pod.class,
+                        """
+                {`metadata`:{`namespace`:`ns`,`name`:`wide`},`status`:{`phase`:`Pending`},
+                 `spec`:{`nodeName`:`n1`,`priority`:2000001000,`priorityClassName`:`system-node-critical`,
+                  `containers`:[{`name`:`a`,`image`:`app:1`,`resources`:{`requests`:{`cpu`:`1`}}}%s]}}"""
+                                .formatted(more)));
+
+        assertEquals("PodTooLarge", awaitPod("wide", PodStates::finished).getStatus().getReason());
+        assertEquals(List.of("start web/a"), runtime.calls);
+    }
+
+    @Test
     void leaseBecomesShortWhenTheControllerAsksForIt() throws InterruptedException {
         start();
         Callable<List<Integer>> durations =
