@@ -21,6 +21,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.serving.http.ConnectionLimit;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +30,6 @@ import tools.jackson.databind.JsonNode;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -39,14 +39,14 @@ import java.util.function.Function;
 final class HttpPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpPort.class);
     private static final int OPEN_SECONDS_MAX = 10;
-    private static final int CONNECTIONS_MAX = 256;
+    static final int CONNECTIONS_MAX = 256;
 
     private final EventLoopGroup eventLoops;
     private final InetSocketAddress address;
     private final Function<String, FullHttpResponse> responder;
     private Optional<Channel> listener = Optional.empty();
     private boolean reported;
-    private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
+    private final ConnectionLimit connections = new ConnectionLimit(CONNECTIONS_MAX);
 
     /**
      * @param responder takes the request's path; runs on an event loop
@@ -127,7 +127,7 @@ final class HttpPort implements AutoCloseable {
 
     /** Anyone can connect, and the kubelet needs the process' descriptors too. */
     private void serve(Channel channel) {
-        if (!connections.tryAcquire()) {
+        if (connections.admit(channel, false) == ConnectionLimit.Outcome.REJECTED) {
             var _ = channel.close();
             return;
         }
@@ -139,13 +139,7 @@ final class HttpPort implements AutoCloseable {
                                 },
                                 OPEN_SECONDS_MAX,
                                 TimeUnit.SECONDS);
-        var _ =
-                channel.closeFuture()
-                        .addListener(
-                                _ -> {
-                                    limit.cancel(false);
-                                    connections.release();
-                                });
+        var _ = channel.closeFuture().addListener(_ -> limit.cancel(false));
         channel.pipeline().addLast(new HttpServerCodec(), new Handler());
     }
 

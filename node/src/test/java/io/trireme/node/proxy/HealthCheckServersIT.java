@@ -10,6 +10,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.trireme.client.ObjectKey;
+import io.trireme.node.LeakedConnections;
 import io.trireme.node.proxy.ServicePlan.HealthCheck;
 
 import org.junit.jupiter.api.AfterEach;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
@@ -68,6 +70,20 @@ final class HealthCheckServersIT {
 
         servers.update(Map.of(WEB, ServicePlan.NONE), false);
         await().untilAsserted(() -> assertThrows(ConnectException.class, () -> get(port)));
+    }
+
+    @Test
+    void podWithTenTimesTheConnectionsDoesNotFailTheHealthCheck() throws Exception {
+        int port;
+        try (var free = new ServerSocket(0, 1, LOOPBACK)) {
+            port = free.getLocalPort();
+        }
+        update(port, 1);
+        try (var leak = new LeakedConnections(new InetSocketAddress(LOOPBACK, port))) {
+            leak.openTenTimes(HttpPort.CONNECTIONS_MAX);
+
+            assertTrue(get(port).startsWith("HTTP/1.1 200 "));
+        }
     }
 
     private void update(int port, int endpoints) throws InterruptedException {

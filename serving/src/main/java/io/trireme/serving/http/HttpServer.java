@@ -64,6 +64,7 @@ public final class HttpServer implements AutoCloseable {
     private final boolean ownsEventLoops;
 
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final ConnectionLimit limit;
     private final Counter handshakeErrors;
     private final Counter refusedConnections;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -82,6 +83,7 @@ public final class HttpServer implements AutoCloseable {
         this.config = config;
         this.ownsEventLoops = ownsEventLoops;
         this.parts = parts;
+        this.limit = new ConnectionLimit(config.limits().connectionsMax());
         String prefix = "trireme_" + config.name();
         this.handshakeErrors = metrics.counter(config.name() + "_tls_handshake_errors_total");
         this.refusedConnections = metrics.counter(prefix + "_connections_refused_total");
@@ -214,8 +216,13 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private void accept(Channel channel) {
-        if (connections.size() >= config.limits().connectionsMax()) {
-            refuse(channel);
+        var outcome = limit.admit(channel, config.trusted().isEmpty());
+        if (outcome != ConnectionLimit.Outcome.ADMITTED) {
+            countRefusal();
+        }
+        if (outcome == ConnectionLimit.Outcome.REJECTED) {
+            // Before the handshake, so that it costs next to nothing; the client sees no reason.
+            var _ = channel.close();
             return;
         }
         var tls = config.tls().get();
@@ -226,19 +233,38 @@ public final class HttpServer implements AutoCloseable {
         }
         connections.add(channel);
         Handshake.begin(channel, tls.get().context(), parts, handshakeErrors);
+        config.trusted().ifPresent(trusted -> pinAfterHandshake(channel, trusted));
     }
 
-    /** Before the handshake, so that a refusal costs next to nothing; the client sees no reason. */
-    private void refuse(Channel channel) {
+    private void pinAfterHandshake(Channel channel, Predicate<X509Certificate> trusted) {
+        var _ =
+                channel.pipeline()
+                        .get(SslHandler.class)
+                        .handshakeFuture()
+                        .addListener(
+                                handshake -> {
+                                    if (handshake.isSuccess()
+                                            && Peer.of(channel)
+                                                    .certificate()
+                                                    .filter(trusted)
+                                                    .isPresent()) {
+                                        limit.pin(channel);
+                                    }
+                                });
+    }
+
+    private void countRefusal() {
         refusedConnections.inc();
-        var _ = channel.close();
         long now = System.nanoTime();
         long told = refusalsTold.get();
         if (now - told >= REFUSALS_TOLD_EVERY.toNanos() && refusalsTold.compareAndSet(told, now)) {
             LOG.atWarn()
                     .addKeyValue("connectionsMax", config.limits().connectionsMax())
                     .addKeyValue("refused", refusedConnections.getCount())
-                    .log("connection limit reached; rejecting new connections");
+                    .log(
+                            config.trusted().isEmpty()
+                                    ? "connection limit reached; rejecting new connections"
+                                    : "connection limit reached; closing connections of the busiest address");
         }
     }
 
@@ -286,8 +312,8 @@ public final class HttpServer implements AutoCloseable {
      * HTTP/2 tell it that nobody will do it.
      */
     private void awaitHandshakes() throws InterruptedException {
-        var limit = config.limits().drainMax().dividedBy(HANDSHAKES_PART);
-        long end = System.nanoTime() + limit.toNanos();
+        var wait = config.limits().drainMax().dividedBy(HANDSHAKES_PART);
+        long end = System.nanoTime() + wait.toNanos();
         for (Channel channel : connections) {
             var tls = channel.pipeline().get(SslHandler.class);
             if (tls != null) {

@@ -4,6 +4,7 @@ import io.trireme.api.cache.ExpiringCache;
 import io.trireme.api.text.Sha256;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
+import io.trireme.node.task.Quota;
 import io.trireme.serving.ClientCertificates;
 
 import org.slf4j.Logger;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 
 /** Authentication by client certificate, then by bearer token. There is no anonymous access. */
@@ -27,10 +27,12 @@ final class Authenticator {
     /** Anyone who reaches the port can cause a TokenReview, so their number at a time is small. */
     private static final int REVIEWS_MAX = 16;
 
+    static final int SOURCE_REVIEWS_MAX = 8;
+
     private final ClientCertificates certificates;
     private final ApiReviews reviews;
     private final InstantSource clock;
-    private final Semaphore reviewPermits = new Semaphore(REVIEWS_MAX);
+    private final Quota<String> openReviews = new Quota<>(REVIEWS_MAX, SOURCE_REVIEWS_MAX);
 
     /** By the token's hash, which keeps entries small and secrets out of the heap. */
     private final ExpiringCache<String, Optional<User>> tokens;
@@ -59,7 +61,8 @@ final class Authenticator {
         }
         String header = request.headers().first("Authorization").orElse("");
         if (header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-            user = findByToken(header.substring(BEARER.length()).strip());
+            String source = request.remoteAddress().replaceFirst(":[0-9]+$", "");
+            user = findByToken(header.substring(BEARER.length()).strip(), source);
         }
         return user.orElseThrow(() -> Rejections.of(401, "Unauthorized"));
     }
@@ -68,13 +71,13 @@ final class Authenticator {
         return certificates.find(request, clock.instant());
     }
 
-    private Optional<User> findByToken(String token) throws InterruptedException {
+    private Optional<User> findByToken(String token, String source) throws InterruptedException {
         String hash = Sha256.hex(token);
         var cached = tokens.find(hash);
         if (cached.isPresent()) {
             return cached.get();
         }
-        if (!reviewPermits.tryAcquire()) {
+        if (!openReviews.tryAcquire(source, 1)) {
             throw Rejections.of(429, "Too many requests, please try again later.");
         }
         try {
@@ -86,7 +89,7 @@ final class Authenticator {
             throw Rejections.of(
                     503, "Authentication error: the API server did not review the token");
         } finally {
-            reviewPermits.release();
+            openReviews.release(source, 1);
         }
     }
 }

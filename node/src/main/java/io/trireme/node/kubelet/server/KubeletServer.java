@@ -14,10 +14,11 @@ import io.trireme.serving.http.PlainTextFailures;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 
 /** The kubelet's HTTPS server. */
 public final class KubeletServer implements AutoCloseable {
-    private static final int CONNECTIONS_MAX = 1024;
+    static final int CONNECTIONS_MAX = 1024;
 
     /** No endpoint takes a body. */
     private static final int BODY_BYTES_MAX = 4096;
@@ -41,14 +42,11 @@ public final class KubeletServer implements AutoCloseable {
             RunningPods pods,
             KubeletReports reports) {
         var clientCas = Pem.certificates(config.clientCaPem());
+        var certificates = new ClientCertificates(clientCas);
         var reviews = new ApiReviews(node.client());
         var handler =
                 new KubeletHandler(
-                        new Authenticator(
-                                new ClientCertificates(clientCas),
-                                reviews,
-                                node.clock(),
-                                System::nanoTime),
+                        new Authenticator(certificates, reviews, node.clock(), System::nanoTime),
                         new Authorizer(node.nodeName(), reviews, System::nanoTime),
                         pods,
                         new StatusEndpoints(pods, runtime, reports, node),
@@ -64,7 +62,14 @@ public final class KubeletServer implements AutoCloseable {
                         config.bind(),
                         limits(),
                         new RotatingTls(config.servingCertificate(), clientCas),
-                        node.eventLoops());
+                        node.eventLoops(),
+                        // Servers and nodes have a certificate of the cluster's CA; pods have
+                        // tokens.
+                        Optional.of(
+                                client ->
+                                        certificates
+                                                .find(client, node.clock().instant())
+                                                .isPresent()));
         return new KubeletServer(
                 HttpServer.open(
                         listener, handler, new PlainTextFailures(), node.clock(), node.metrics()));

@@ -22,6 +22,7 @@ import io.trireme.client.ApiStream;
 import io.trireme.client.ApiTransport;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.json.ObjectCodec;
+import io.trireme.node.LeakedConnections;
 import io.trireme.node.NodeContext;
 import io.trireme.node.kubelet.RunningPods;
 import io.trireme.serving.http.TestPki;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -80,6 +82,7 @@ final class KubeletServerIT {
     /** An API server that knows the token "good", and lets the group "readers" get anything. */
     private static final class Reviewer implements ApiTransport {
         final List<String> reviews = new CopyOnWriteArrayList<>();
+        final CompletableFuture<Boolean> slowToken = new CompletableFuture<>();
         volatile boolean down;
 
         @Override
@@ -90,6 +93,9 @@ final class KubeletServerIT {
             }
             var spec = Json.parse(call.body()).path("spec");
             reviews.add(spec.toString());
+            if (spec.path("token").asString("").startsWith("slow")) {
+                slowToken.join();
+            }
             String status =
                     spec.has("token")
                             ? "{\"authenticated\":%b,\"user\":{\"username\":\"sa\",\"uid\":\"7\",\"groups\":[\"readers\"],\"extra\":{\"k\":[\"v\"]}}}"
@@ -385,5 +391,86 @@ final class KubeletServerIT {
             clients.forEach(HttpClient::close);
         }
         assertEquals("404 pod \"slow\" does not exist", getAsReader(path));
+    }
+
+    /** An HTTP/1.1 connection from a loopback address. */
+    private Socket connect(SSLContext tls, String source) throws IOException {
+        Socket socket =
+                tls.getSocketFactory()
+                        .createSocket(
+                                server.address().getAddress(),
+                                server.address().getPort(),
+                                InetAddress.ofLiteral(source),
+                                0);
+        socket.setSoTimeout(60_000);
+        return socket;
+    }
+
+    /** Returns the status of a health check, and leaves the connection open. */
+    private static String check(Socket socket, String token) throws IOException {
+        socket.getOutputStream()
+                .write(
+                        "GET /healthz HTTP/1.1\r\nHost: n1\r\nAuthorization: Bearer %s\r\n\r\n"
+                                .formatted(token)
+                                .getBytes(UTF_8));
+        var response = new StringBuilder();
+        while (!response.toString().endsWith("\r\n\r\nok")) {
+            int next = socket.getInputStream().read();
+            assertTrue(next >= 0, "closed after: " + response);
+            response.append((char) next);
+        }
+        return response.substring(9, 12);
+    }
+
+    /** The pod has the servers' address, as it has when it is masqueraded on a server's machine. */
+    @Test
+    void podWithTenTimesTheConnectionsCutsOffNeitherServersNorNeighbours() throws Exception {
+        try (var ofServer = connect(pki.clientTls(reader), "127.0.0.1");
+                var ofNeighbour = connect(pki.clientTls(), "127.0.0.2");
+                var ofPod = connect(pki.clientTls(), "127.0.0.1");
+                var leak = new LeakedConnections(server.address())) {
+            assertEquals("200", check(ofServer, ""));
+            assertEquals("200", check(ofNeighbour, "good"));
+            assertEquals("200", check(ofPod, "good"));
+
+            leak.openTenTimes(KubeletServer.CONNECTIONS_MAX);
+
+            assertEquals("200 ok", getAsReader("/healthz"));
+            assertEquals("200", check(ofServer, ""));
+            assertEquals("200", check(ofNeighbour, "good"));
+            assertEquals(-1, ofPod.getInputStream().read());
+        }
+    }
+
+    @Test
+    void podWithManyTokensLeavesReviewsForItsNeighbour() throws Exception {
+        var health = URI.create("https://127.0.0.1:" + server.address().getPort() + "/healthz");
+        var responses = new ArrayList<CompletableFuture<?>>();
+        try (var http = HttpClient.newBuilder().sslContext(pki.clientTls()).build()) {
+            try {
+                http.send(
+                        HttpRequest.newBuilder(health).build(),
+                        HttpResponse.BodyHandlers.discarding());
+                for (int i = 0; i < 160; i++) {
+                    responses.add(
+                            http.sendAsync(
+                                    HttpRequest.newBuilder(health)
+                                            .header("Authorization", "Bearer slow" + i)
+                                            .build(),
+                                    HttpResponse.BodyHandlers.discarding()));
+                }
+                await().atMost(Duration.ofMinutes(1))
+                        .until(
+                                () ->
+                                        responses.stream().filter(one -> !one.isDone()).count()
+                                                == Authenticator.SOURCE_REVIEWS_MAX);
+
+                try (var ofNeighbour = connect(pki.clientTls(), "127.0.0.2")) {
+                    assertEquals("200", check(ofNeighbour, "good"));
+                }
+            } finally {
+                reviewer.slowToken.complete(true);
+            }
+        }
     }
 }
