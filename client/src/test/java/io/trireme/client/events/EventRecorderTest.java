@@ -134,6 +134,30 @@ class EventRecorderTest {
     }
 
     @Test
+    void notesOfManyObjectsBeyondTheQueueAreDroppedAndCounted() {
+        var server = new FakeApiServer(InstantSource.system());
+        var recorded = new CompletableFuture<Boolean>();
+        server.intercept(_ -> recorded.join());
+        var metrics = new MetricRegistry();
+        var recorder =
+                ApiEventRecorder.open(
+                        new ApiClient(server), "test", "", InstantSource.system(), metrics);
+        recorder.normal(map(), "Scaled", "to 3");
+        await().until(() -> recorded.getNumberOfDependents() == 1);
+
+        for (int i = 0; i < 10_000; i++) {
+            ConfigMap about = map();
+            about.getMetadata().setName("map-" + i);
+            recorder.warning(about, "Failed", "again");
+        }
+
+        assertEquals(9_000, metrics.counter("event_recorder_dropped_total").getCount());
+        recorded.complete(true);
+        recorder.close(Duration.ofMinutes(1));
+        assertEquals(1 + 1_000, server.stored(Event.class).size());
+    }
+
+    @Test
     void manySimilarNotesBecomeOneCombinedEvent() {
         for (int i = 0; i < EventCorrelator.SIMILAR_MAX - 1; i++) {
             create("message " + i);

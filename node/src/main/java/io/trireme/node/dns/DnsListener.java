@@ -21,6 +21,7 @@ import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.trireme.node.task.Quota;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,8 +30,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -39,7 +38,7 @@ final class DnsListener implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DnsListener.class);
 
     /** A connection beyond either limit is closed at once. */
-    private static final int CONNECTIONS_MAX = 1024;
+    static final int CONNECTIONS_MAX = 1024;
 
     static final int CONNECTIONS_PER_CLIENT_MAX = 128;
 
@@ -55,7 +54,8 @@ final class DnsListener implements AutoCloseable {
     private final Predicate<InetAddress> allowed;
     private final ChannelGroup channels =
             new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
-    private final Map<InetAddress, Integer> connections = new HashMap<>();
+    private final Quota<InetAddress> connections =
+            new Quota<>(CONNECTIONS_MAX, CONNECTIONS_PER_CLIENT_MAX);
     private volatile BiConsumer<InetAddress, ByteBuffer> observer;
 
     private DnsListener(EventLoop loop, Responder responder, Predicate<InetAddress> allowed) {
@@ -128,18 +128,11 @@ final class DnsListener implements AutoCloseable {
 
     private void accept(SocketChannel channel) {
         InetAddress client = channel.remoteAddress().getAddress();
-        if (!allowed.test(client)
-                || channels.size() >= CONNECTIONS_MAX
-                || connections.getOrDefault(client, 0) >= CONNECTIONS_PER_CLIENT_MAX) {
+        if (!allowed.test(client) || !connections.tryAcquire(client, 1)) {
             var _ = channel.close();
             return;
         }
-        connections.merge(client, 1, Integer::sum);
-        channel.closeFuture()
-                .addListener(
-                        _ ->
-                                connections.compute(
-                                        client, (_, count) -> count == 1 ? null : count - 1));
+        channel.closeFuture().addListener(_ -> connections.release(client, 1));
         channels.add(channel);
         // The timeout comes after the frame decoder, so that single bytes do not reset it.
         channel.pipeline()

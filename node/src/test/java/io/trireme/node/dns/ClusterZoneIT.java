@@ -16,8 +16,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -310,6 +315,56 @@ final class ClusterZoneIT {
             for (Socket socket : sockets) {
                 socket.close();
             }
+        }
+    }
+
+    @Test
+    void eightyClientsGetOnlyTheNodesConnectionsAndUdpStillWorks() throws Exception {
+        var sockets = new ArrayList<SocketChannel>();
+        try (var own = new LoopbackDns("cluster.local", Duration.ofSeconds(20))) {
+            for (int i = 0; i < 10 * DnsListener.CONNECTIONS_MAX; i++) {
+                var socket = SocketChannel.open();
+                sockets.add(socket);
+                socket.bind(new InetSocketAddress("127.0.1." + (1 + i % 80), 0))
+                        .connect(own.address);
+                if (!isServed(socket.socket())) {
+                    sockets.removeLast().close();
+                }
+            }
+
+            // On a slow machine, the idle timeout has closed some of them.
+            int open = 0;
+            for (SocketChannel socket : sockets) {
+                socket.configureBlocking(false);
+                open += socket.read(ByteBuffer.allocate(1)) == 0 ? 1 : 0;
+            }
+            assertTrue(
+                    sockets.size() >= DnsListener.CONNECTIONS_MAX
+                            && open <= DnsListener.CONNECTIONS_MAX,
+                    sockets.size() + " were served, and " + open + " are open");
+            assertEquals("NOERROR; TXT \"1.1.0\"", own.summary("dns-version.cluster.local TXT"));
+        } finally {
+            for (SocketChannel socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    private static boolean isServed(Socket socket) throws IOException {
+        byte[] query = LoopbackDns.bytes(LoopbackDns.query(1, "dns-version.cluster.local."));
+        socket.setSoTimeout(60_000);
+        try {
+            socket.getOutputStream()
+                    .write(
+                            ByteBuffer.allocate(2 + query.length)
+                                    .putShort((short) query.length)
+                                    .put(query)
+                                    .array());
+            var in = new DataInputStream(socket.getInputStream());
+            in.skipNBytes(in.readUnsignedShort());
+            return true;
+        } catch (EOFException | SocketException _) {
+            return false;
         }
     }
 

@@ -148,4 +148,27 @@ final class ForwarderIT {
                     0, dns.countRejected("127.0.0.3", List.of("0.example.", "other.example.")));
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"512, false, 2048", "2048, true, 8193"})
+    void fortyBusyClientsFillOnlyTheNodesLimitAndClusterNamesStillResolve(
+            int queries, boolean equal, int accepted) throws Exception {
+        try (var upstream = new UdpPeer();
+                var dns = new LoopbackDns("cluster.local", Duration.ofMinutes(5))) {
+            dns.forwarder.useUpstreams(List.of(upstream.address()));
+            int rejected = 0;
+            for (int client = 1; client <= 40; client++) {
+                String domain = client + ".example.";
+                rejected +=
+                        dns.countRejected(
+                                "127.0.1." + client,
+                                IntStream.range(0, queries)
+                                        .mapToObj(i -> equal ? "example." : i + "." + domain)
+                                        .toList());
+            }
+
+            assertEquals(accepted, 40 * queries - rejected);
+            assertEquals("NOERROR; TXT \"1.1.0\"", dns.summary("dns-version.cluster.local TXT"));
+        }
+    }
 }

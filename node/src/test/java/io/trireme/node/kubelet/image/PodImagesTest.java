@@ -18,6 +18,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 
@@ -92,5 +93,22 @@ final class PodImagesTest {
         pull(pod, "c", "app:2");
 
         await().until(() -> pulling.equals(List.of("app:2")));
+    }
+
+    @Test
+    void fiftyPodsPullFiveAtATimeAndACancelledPullFreesItsPlace() throws InterruptedException {
+        var pods = new TreeMap<String, PodImages>();
+        for (int i = 0; i < 50; i++) {
+            String image = "app:" + i;
+            pods.put(image, newPod());
+            pull(pods.get(image), "c", image);
+        }
+        await().until(() -> pulling.size() >= 5);
+        String cancelled = pulling.getFirst();
+
+        pull(pods.get(cancelled), "c", "other:1");
+
+        await().until(() -> !pulling.contains(cancelled) && pulling.size() >= 5);
+        assertEquals(5, pulling.size());
     }
 }

@@ -131,9 +131,13 @@ final class ReferencedObjectsTest {
     }
 
     private static Pod podNaming(String uid, int count) {
+        return podNaming(uid, 0, count);
+    }
+
+    private static Pod podNaming(String uid, int first, int count) {
         return FakeNode.pod(
                 uid,
-                IntStream.range(0, count)
+                IntStream.range(first, first + count)
                         .mapToObj(i -> "{`configMap`:{`name`:`c" + i + "`}}")
                         .collect(Collectors.joining(",", "`volumes`:[", "]")));
     }
@@ -205,5 +209,43 @@ final class ReferencedObjectsTest {
             assertTrue(node.objects.findConfigMap("ns", "c16").isPresent());
         }
         assertEquals(before + 2, requests("configmaps/c16").size());
+    }
+
+    @Test
+    void podsBeyondTheNodesWatchesStillReadTheirObjectsAndGetFreedWatches() throws Exception {
+        node.put(ConfigMap.class, "a", "`data`:{`k`:`1`}");
+        for (int pod = 0; pod < 80; pod++) {
+            node.objects.track(podNaming("u" + pod, pod * 500, 500));
+        }
+        node.objects.track(FakeNode.pod("neighbour", NAMES_A));
+
+        awaitWatches(4000);
+        assertEquals(Optional.of("1"), valueOfA());
+        assertEquals(80 - 8 + 1, node.events.size());
+
+        node.objects.release("u0");
+        node.objects.track(FakeNode.pod("neighbour", NAMES_A));
+        awaitWatches(4001);
+    }
+
+    @Test
+    void podsTogetherFillOnlyTheNodesCacheAndSmallObjectsStayCached() throws Exception {
+        for (int i = 0; i < 160; i++) {
+            node.put(ConfigMap.class, "c" + i, "`data`:{`k`:`" + "v".repeat(1_000_000) + "`}");
+        }
+        node.put(ConfigMap.class, "a", "`data`:{`k`:`small`}");
+        for (int pod = 0; pod < 10; pod++) {
+            node.objects.track(podNaming("u" + pod, pod * 16, 16));
+        }
+        awaitWatches(160);
+        node.objects.track(FakeNode.pod("neighbour", NAMES_A));
+        awaitWatches(161);
+
+        int readsBefore = requests("configmaps/").size();
+        for (int i = 0; i < 160; i++) {
+            assertTrue(node.objects.findConfigMap("ns", "c" + i).isPresent());
+        }
+        assertEquals(Optional.of("small"), valueOfA());
+        assertEquals(160 - 100, requests("configmaps/").size() - readsBefore);
     }
 }
