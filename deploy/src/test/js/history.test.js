@@ -38,6 +38,18 @@ test("a deleted object shows its diff and the command that brings it back", asyn
     assert.match(page, /It lacks.*trireme undelete cm c -n 'a&b'.*"removed"},"children":\["-k: v/);
 });
 
+test("status changes are counted, and asked for only with the checkbox", async (t) => {
+    const respond = (query) =>
+        Response.json(
+            query.has("name")
+                ? { versions: [], omitted: 0, statusOnly: query.get("all") === "true" ? 0 : 3 }
+                : { archive: { since: time, gaps: [] }, items: [] },
+        );
+    const filter = { kind: "deploy", name: "web" };
+    assert.match(await searched(t, filter, respond), /Left out: 3 status changes/);
+    assert.doesNotMatch(await searched(t, { ...filter, all: true }, respond), /Left out/);
+});
+
 test("a rejection is shown in the server's words", async (t) => {
     const page = await searched(t, {}, () =>
         Response.json({ message: "no verb" }, { status: 403 }),

@@ -67,6 +67,12 @@ public final class HistoryCommand implements Callable<Integer> {
                     "how many of the newest versions or objects to show (default: ${DEFAULT-VALUE})")
     private int limit = HistoryQuery.LIMIT_DEFAULT;
 
+    @Option(
+            names = "--all",
+            description =
+                    "also show an object's status, and the versions in which nothing else changed")
+    private boolean all;
+
     @Option(names = "--show-secrets", description = "show the values of a Secret")
     private boolean showSecrets;
 
@@ -85,6 +91,10 @@ public final class HistoryCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--deleted lists objects, so it takes no name");
         }
+        if (all && list) {
+            throw new ParameterException(
+                    spec.commandLine(), "--all shows an object's versions, so it needs a name");
+        }
         ZoneId zone = ZoneId.systemDefault();
         Instant start = since.map(text -> parseSince(text, zone)).orElse(Instant.EPOCH);
         ApiAccess access = caller.access();
@@ -95,6 +105,7 @@ public final class HistoryCommand implements Callable<Integer> {
                         object.name(),
                         start,
                         deleted,
+                        all,
                         limit);
         try (var client = HistoryClient.open(access)) {
             if (list) {

@@ -72,7 +72,8 @@ public final class HistoryClient implements AutoCloseable {
         String target =
                 HistoryRoutes.UNDELETE_PLAN
                         + "?"
-                        + new HistoryQuery(kind, namespace, name, Instant.EPOCH, false, 1).encoded()
+                        + new HistoryQuery(kind, namespace, name, Instant.EPOCH, false, false, 1)
+                                .encoded()
                         + "&revision=";
         UndeletePlan first = read(target + revision, UndeletePlan.class);
         var steps = new ArrayList<>(first.steps());

@@ -15,10 +15,17 @@ import java.util.List;
  * The parameters of the history route. An empty text means all.
  *
  * @param deleted whether a list shows only deletions
+ * @param all whether versions include the status and the other fields that the cluster maintains
  * @param limit how many of the newest versions or objects are returned
  */
 public record HistoryQuery(
-        String kind, String namespace, String name, Instant since, boolean deleted, int limit) {
+        String kind,
+        String namespace,
+        String name,
+        Instant since,
+        boolean deleted,
+        boolean all,
+        int limit) {
     public static final int LIMIT_DEFAULT = 50;
     public static final int LIMIT_MAX = 10_000;
 
@@ -45,6 +52,7 @@ public record HistoryQuery(
                     query.text("name"),
                     query.first("since").map(Instant::parse).orElse(Instant.EPOCH),
                     query.flag("deleted"),
+                    query.flag("all"),
                     (int) limit);
         } catch (DateTimeParseException _) {
             throw invalid("since must be an RFC 3339 time");
@@ -64,13 +72,14 @@ public record HistoryQuery(
     }
 
     String encoded() {
-        return "kind=%s&namespace=%s&name=%s&since=%s&deleted=%b&limit="
+        return "kind=%s&namespace=%s&name=%s&since=%s&deleted=%b&all=%b&limit="
                         .formatted(
                                 URLEncoder.encode(kind, UTF_8),
                                 URLEncoder.encode(namespace, UTF_8),
                                 URLEncoder.encode(name, UTF_8),
                                 URLEncoder.encode(since.toString(), UTF_8),
-                                deleted)
+                                deleted,
+                                all)
                 + limit;
     }
 }

@@ -21,6 +21,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Reads an object's versions, or the list of changed objects, in one pass with bounded memory. */
 record HistoryReader(ChangeHistory history, Permissions permissions) {
@@ -30,42 +32,78 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
     /** These change all the time, so a list has them only if it names their kind. */
     private static final Set<String> NOISE = Set.of("events", "leases.coordination.k8s.io");
 
-    /** The newest changes of a key, and the one before them. */
+    /** A change with the entry that it replaced. */
+    private record Step(Optional<KeyValue> before, ChangeHistory.Change change) {
+        private long sizeBytes() {
+            return Stream.concat(before.stream(), change.entry().stream())
+                    .mapToLong(KeyValue::sizeBytes)
+                    .sum();
+        }
+    }
+
+    /** The newest changes of a key that the query asks for. */
     private static final class Window {
-        private final Deque<ChangeHistory.Change> changes = new ArrayDeque<>();
-        private Optional<ChangeHistory.Change> previous = Optional.empty();
+        private final HistoryQuery query;
+        private final Deque<Step> steps = new ArrayDeque<>();
+        private Optional<ChangeHistory.Change> first = Optional.empty();
+        private Optional<KeyValue> last = Optional.empty();
         private long omitted;
+        private long statusOnly;
         private long bytes;
 
-        private void add(ChangeHistory.Change change, int limit) {
-            changes.add(change);
-            bytes += size(change);
-            while (changes.size() > limit || bytes > BYTES_MAX) {
-                previous = Optional.of(changes.remove());
-                bytes -= size(previous.get());
+        private Window(HistoryQuery query) {
+            this.query = query;
+        }
+
+        /** The first change is set aside, because its predecessor is read after the pass. */
+        private boolean add(ChangeHistory.Change change) {
+            if (first.isEmpty()) {
+                first = Optional.of(change);
+            } else {
+                add(new Step(last, change), steps::addLast);
+            }
+            last = change.entry();
+            return true;
+        }
+
+        private void add(Step step, Consumer<Step> place) {
+            if (!query.all()
+                    && DeclaredFields.of(tree(step.before()))
+                            .equals(DeclaredFields.of(tree(step.change().entry())))) {
+                statusOnly++;
+                return;
+            }
+            place.accept(step);
+            bytes += step.sizeBytes();
+            // A step holds two versions.
+            while (steps.size() > query.limit() || bytes > 2 * BYTES_MAX) {
+                bytes -= steps.remove().sizeBytes();
                 omitted++;
             }
         }
 
-        private static long size(ChangeHistory.Change change) {
-            return change.entry().map(KeyValue::sizeBytes).orElse(0L);
+        private void addOldest(Step step) {
+            boolean full = omitted > 0;
+            add(step, steps::addFirst);
+            // It must not be shown before a gap, even if it is small enough.
+            if (full && step.equals(steps.peekFirst())) {
+                steps.remove();
+                omitted++;
+            }
         }
     }
 
     ObjectHistory versions(ObjectId object, HistoryQuery query, boolean showSecrets)
             throws IOException {
         permissions.require(object);
-        var window = new Window();
-        history.changes(
-                object.key(),
-                query.since(),
-                change -> {
-                    window.add(change, query.limit());
-                    return true;
-                });
+        var window = new Window(query);
+        history.changes(object.key(), query.since(), window::add);
+        if (window.first.isPresent()) {
+            window.addOldest(new Step(predecessor(object, window.first.get()), window.first.get()));
+        }
         List<ChangeHistory.Span> spans = history.spans();
         Coverage coverage = Coverage.of(spans);
-        if (window.changes.isEmpty() && find(object, spans.getLast().last()).isEmpty()) {
+        if (window.first.isEmpty() && find(object, spans.getLast().last()).isEmpty()) {
             throw new ApiStatusException(
                     ApiStatus.bare(
                             404,
@@ -75,17 +113,14 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
                                     + coverage.describe()));
         }
         var versions = new ArrayDeque<ObjectHistory.Version>();
-        JsonNode before = tree(predecessor(object, window));
         long chars = 0;
-        for (var change : window.changes) {
-            JsonNode after = tree(change.entry());
-            versions.add(version(change, before, after, object.is("secrets") && !showSecrets));
+        for (Step step : window.steps) {
+            versions.add(version(step, query.all(), object.is("secrets") && !showSecrets));
             chars += versions.getLast().diff().length();
             while (chars > BYTES_MAX) {
                 chars -= versions.remove().diff().length();
                 window.omitted++;
             }
-            before = after;
         }
         return new ObjectHistory(
                 object.resource().toString(),
@@ -93,16 +128,15 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
                 object.name(),
                 coverage,
                 List.copyOf(versions),
-                window.omitted);
+                window.omitted,
+                window.statusOnly);
     }
 
-    private Optional<KeyValue> predecessor(ObjectId object, Window window) throws IOException {
-        if (window.previous.isPresent()) {
-            return window.previous.get().entry();
-        }
-        return window.changes.isEmpty() || action(window.changes.getFirst()).equals("created")
+    private Optional<KeyValue> predecessor(ObjectId object, ChangeHistory.Change change)
+            throws IOException {
+        return action(change).equals("created")
                 ? Optional.empty()
-                : find(object, new Revision(window.changes.getFirst().revision().value() - 1));
+                : find(object, new Revision(change.revision().value() - 1));
     }
 
     private Optional<KeyValue> find(ObjectId object, Revision revision) throws IOException {
@@ -119,8 +153,10 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
                         span -> !span.first().isAfter(revision) && !revision.isAfter(span.last()));
     }
 
-    private static ObjectHistory.Version version(
-            ChangeHistory.Change change, JsonNode before, JsonNode after, boolean hideValues) {
+    private static ObjectHistory.Version version(Step step, boolean all, boolean hideValues) {
+        ChangeHistory.Change change = step.change();
+        JsonNode before = tree(step.before());
+        JsonNode after = tree(change.entry());
         boolean marked =
                 after.path("metadata").has("deletionTimestamp")
                         && !before.path("metadata").has("deletionTimestamp");
@@ -129,7 +165,10 @@ record HistoryReader(ChangeHistory history, Permissions permissions) {
                 change.time(),
                 marked ? "terminating" : action(change),
                 marked ? "" : FieldManagers.writer(before, after),
-                ObjectDiff.of(before, after, hideValues));
+                all
+                        ? ObjectDiff.of(before, after, hideValues)
+                        : ObjectDiff.of(
+                                DeclaredFields.of(before), DeclaredFields.of(after), hideValues));
     }
 
     private static JsonNode tree(Optional<KeyValue> entry) {

@@ -18,7 +18,12 @@ public final class HistoryText {
 
     public static String of(ObjectHistory history, Instant since, ZoneId zone) {
         var text = new StringBuilder(coverage(history.archive(), since, zone));
-        if (history.versions().isEmpty()) {
+        if (history.statusOnly() > 0) {
+            text.append(
+                    "Changes of the status alone left out: "
+                            + history.statusOnly()
+                            + ". Pass --all to see them.\n");
+        } else if (history.versions().isEmpty()) {
             text.append("The object exists, and has not changed in that time.\n");
         }
         if (history.omitted() > 0) {

@@ -7,6 +7,7 @@ import java.util.List;
  * The versions of one object, oldest first.
  *
  * @param omitted how many older versions the limit left out
+ * @param statusOnly how many versions were left out because only the cluster's own fields changed
  */
 public record ObjectHistory(
         String resource,
@@ -14,7 +15,8 @@ public record ObjectHistory(
         String name,
         Coverage archive,
         List<Version> versions,
-        long omitted) {
+        long omitted,
+        long statusOnly) {
     /**
      * @param action {@code created}, {@code changed}, {@code terminating} or {@code deleted}
      * @param manager the field manager that wrote it; empty if the object does not tell

@@ -12,8 +12,9 @@ import { panel, status, table } from "./parts.js";
 /** @typedef {Target & {revision: number, time: string, action: string}} Item */
 /** @typedef {{archive: Coverage, items: Item[], truncated: boolean, filtered: boolean}} ChangeList */
 /** @typedef {{revision: number, time: string, action: string, manager: string, diff: string}} Version */
-/** @typedef {{versions: Version[], omitted: number}} ObjectHistory */
-/** @typedef {{kind: string, namespace: string, name: string, hours: number, deleted: boolean}} Filter */
+/** @typedef {{versions: Version[], omitted: number, statusOnly: number}} ObjectHistory */
+/** @typedef {{kind: string, namespace: string, name: string, hours: number}} Scope */
+/** @typedef {Scope & {deleted: boolean, all: boolean}} Filter */
 
 /**
  * @template T
@@ -38,7 +39,14 @@ const PERIODS = new Map([
 ]);
 
 /** @type {Filter} */
-export const DEFAULT_FILTER = { kind: "", namespace: "", name: "", hours: 1, deleted: false };
+export const DEFAULT_FILTER = {
+    kind: "",
+    namespace: "",
+    name: "",
+    hours: 1,
+    deleted: false,
+    all: false,
+};
 
 /**
  * @param {FormData} form
@@ -52,6 +60,7 @@ export function filterOf(form) {
         name: text("name"),
         hours: Number(text("hours")),
         deleted: form.has("deleted"),
+        all: form.has("all"),
     };
 }
 
@@ -81,7 +90,7 @@ export function search(filter, caller) {
 export function openObject(state, target, caller) {
     const { resource: kind, namespace, name } = target;
     state.open = { target, value: null, failure: null };
-    load(state.open, { kind, namespace, name }, caller);
+    load(state.open, { kind, namespace, name, all: String(state.filter.all) }, caller);
 }
 
 /**
@@ -127,6 +136,8 @@ function filterForm(filter) {
             capitalized(name),
             h("input", { name, value: filter[name], placeholder: "all", spellcheck: "false" }),
         );
+    const checkbox = (/** @type {"deleted" | "all"} */ name, /** @type {string} */ text) =>
+        h("label", {}, h("input", { type: "checkbox", name, checked: filter[name] }), text);
     const periods = [...PERIODS].map(([hours, text]) =>
         h("option", { value: hours, selected: hours === filter.hours }, text),
     );
@@ -137,12 +148,8 @@ function filterForm(filter) {
         field("namespace"),
         field("name"),
         h("label", {}, "Period", h("select", { name: "hours" }, periods)),
-        h(
-            "label",
-            {},
-            h("input", { type: "checkbox", name: "deleted", checked: filter.deleted }),
-            "Only deleted",
-        ),
+        checkbox("deleted", "Only deleted"),
+        checkbox("all", "Status changes"),
         h("button", { type: "submit" }, "Show"),
     );
 }
@@ -211,7 +218,9 @@ function versions({ target, value, failure }, now) {
     return [
         value.versions.at(-1)?.action === "deleted" &&
             h("p.note", {}, "Bring it back with ", h("code", {}, undeleteCommand(target))),
-        value.versions.length === 0 && h("p.empty", {}, "It has not changed."),
+        value.statusOnly > 0
+            ? h("p.note", {}, `Left out: ${count(value.statusOnly, "status change")}.`)
+            : value.versions.length === 0 && h("p.empty", {}, "It has not changed."),
         h("ol", {}, value.versions.map((one) => version(one, now)).reverse()),
         value.omitted > 0 &&
             h("p.note", {}, `trireme history shows ${count(value.omitted, "older version")}.`),

@@ -28,7 +28,8 @@ final class HistoryReaderTest {
     private ObjectHistory versions(long sinceSeconds, int limit) throws IOException {
         return reader.versions(
                 FakeHistory.id(SECRET),
-                new HistoryQuery("", "", "", Instant.ofEpochSecond(sinceSeconds), false, limit),
+                new HistoryQuery(
+                        "", "", "", Instant.ofEpochSecond(sinceSeconds), false, false, limit),
                 false);
     }
 
@@ -43,6 +44,66 @@ final class HistoryReaderTest {
             assertTrue(one.versions().getFirst().diff().endsWith("-type: b\n+type: c\n"));
         }
         assertEquals(2, versions(0, 1).omitted());
+    }
+
+    @Test
+    void statusChangesAreLeftOutBeforeTheLimitAppliesUnlessAllAreAskedFor() throws IOException {
+        String key = "apps/deployments/a/web";
+        String object = "{metadata: {generation: %d%s}, spec: {replicas: %d}, status: {ready: %d}}";
+        String revision = ", annotations: {deployment.kubernetes.io/revision: '1'}";
+        history.put(key, object.formatted(1, "", 1, 0));
+        history.put(key, object.formatted(2, revision, 1, 0));
+        history.put(key, object.formatted(2, revision, 1, 1));
+        history.put(key, object.formatted(3, revision, 9, 1));
+        for (int ready = 2; ready <= 9; ready++) {
+            history.put(key, object.formatted(3, revision, 9, ready));
+        }
+
+        ObjectHistory declared =
+                reader.versions(
+                        FakeHistory.id(key),
+                        new HistoryQuery("", "", "", Instant.EPOCH, false, false, 2),
+                        false);
+        ObjectHistory all =
+                reader.versions(
+                        FakeHistory.id(key),
+                        new HistoryQuery("", "", "", Instant.EPOCH, false, true, 2),
+                        false);
+
+        assertEquals(
+                """
+                Changes since 1970-01-01T00:00:01Z, when the archive begins.
+                Changes of the status alone left out: 10. Pass --all to see them.
+
+                1970-01-01T00:00:02Z  revision 2  created
+                  @@ -0,0 +1,6 @@
+                  +apiVersion: v1
+                  +metadata:
+                  +  name: web
+                  +  uid: web
+                  +spec:
+                  +  replicas: 1
+
+                1970-01-01T00:00:05Z  revision 5  changed
+                  @@ -3,4 +3,4 @@
+                     name: web
+                     uid: web
+                   spec:
+                  -  replicas: 1
+                  +  replicas: 9
+                """,
+                HistoryText.of(declared, Instant.EPOCH, ZoneOffset.UTC));
+        assertEquals(10, all.omitted());
+        assertTrue(all.versions().getLast().diff().endsWith("-  ready: 8\n+  ready: 9\n"));
+    }
+
+    @Test
+    void changeOfTheManagersAloneIsLeftOutEvenAsTheFirstInThePeriod() throws IOException {
+        history.put(SECRET, "{metadata: {managedFields: [{manager: a}]}}");
+        history.put(SECRET, "{metadata: {managedFields: [{manager: b}]}}");
+
+        assertEquals(List.of(), versions(3, 50).versions());
+        assertEquals(1, versions(3, 50).statusOnly());
     }
 
     @Test
@@ -106,7 +167,8 @@ final class HistoryReaderTest {
 
         ChangeList list =
                 reader.list(
-                        Optional.empty(), new HistoryQuery("", "a", "", Instant.EPOCH, false, 2));
+                        Optional.empty(),
+                        new HistoryQuery("", "a", "", Instant.EPOCH, false, false, 2));
 
         assertEquals(
                 """
