@@ -39,7 +39,6 @@ import java.util.stream.Collectors;
         mixinStandardHelpOptions = true)
 public final class ArchiveCommand implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration POLL = Duration.ofMillis(250);
 
     @Spec private CommandSpec spec;
     @Mixin private RunningCluster cluster;
@@ -154,14 +153,7 @@ public final class ArchiveCommand implements Runnable {
                             description =
                                     "confirm that no earlier moment can be restored afterwards")
                     boolean yes,
-            @Option(
-                            names = "--wait",
-                            paramLabel = "DURATION",
-                            defaultValue = "10m",
-                            converter = TimeoutOption.Converter.class,
-                            description =
-                                    "how long to wait for the purge (default: ${DEFAULT-VALUE})")
-                    Duration wait,
+            @Mixin WaitOption wait,
             @Mixin TimeoutOption timeout)
             throws IOException, InterruptedException {
         if (!yes) {
@@ -174,26 +166,23 @@ public final class ArchiveCommand implements Runnable {
     }
 
     /** Purges the archive, waits for the servers that respond, and says what was done. */
-    static String purgeAndWait(StatusReader reader, Duration limit)
+    static String purgeAndWait(StatusReader reader, WaitOption wait)
             throws IOException, InterruptedException {
         long revision =
                 reader.call(responding(reader).getFirst(), "POST", ArchiveRoutes.PURGE, "")
                         .required("revision")
                         .asLong();
-        long start = System.nanoTime();
-        while (true) {
-            SortedMap<String, ArchiveStatus> servers = read(reader, responding(reader));
-            List<String> pending = ArchiveStatus.pendingPurge(servers, revision);
-            if (pending.isEmpty()) {
-                return describePurge(servers, revision);
-            }
-            if (System.nanoTime() - start > limit.toNanos()) {
-                throw new IOException(
-                        "the purge has not finished (%s); the servers continue it, see trireme archive status"
-                                .formatted(String.join(", ", pending)));
-            }
-            Thread.sleep(POLL);
-        }
+        return wait.until(
+                "purge",
+                "archive",
+                () -> {
+                    SortedMap<String, ArchiveStatus> servers = read(reader, responding(reader));
+                    List<String> pending = ArchiveStatus.pendingPurge(servers, revision);
+                    if (!pending.isEmpty()) {
+                        throw new IOException(String.join(", ", pending));
+                    }
+                    return describePurge(servers, revision);
+                });
     }
 
     static String describePurge(SortedMap<String, ArchiveStatus> servers, long revision) {
@@ -214,7 +203,7 @@ public final class ArchiveCommand implements Runnable {
     private static List<ServerStatus> responding(StatusReader reader)
             throws IOException, InterruptedException {
         var servers =
-                reader.read().servers().stream()
+                SecretsCommand.responding(reader.read().servers()).stream()
                         .filter(
                                 server ->
                                         server.versions()
@@ -224,7 +213,6 @@ public final class ArchiveCommand implements Runnable {
                                                                         >= ClusterVersion.ARCHIVE
                                                                                 .value())
                                                 .isPresent())
-                        .sorted((one, other) -> Boolean.compare(other.ready(), one.ready()))
                         .toList();
         if (servers.isEmpty()) {
             throw new IOException(

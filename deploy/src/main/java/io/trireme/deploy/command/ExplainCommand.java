@@ -1,10 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.client.ApiResponse;
-import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.ApiAccess;
-import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.scheduling.ExplainRoute;
 import io.trireme.deploy.scheduling.ExplanationText;
 import io.trireme.deploy.scheduling.NodeLoss;
@@ -12,6 +9,7 @@ import io.trireme.deploy.scheduling.NodeLossText;
 import io.trireme.scheduler.explain.Explanation;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -23,7 +21,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -77,24 +74,7 @@ public final class ExplainCommand implements Callable<Integer> {
                     "how many of the most promising nodes to show, 0 for all (default: ${DEFAULT-VALUE})")
     private int limit = ExplainRoute.LIMIT_DEFAULT;
 
-    @Option(
-            names = "--dir",
-            paramLabel = "DIR",
-            description = "ask the local cluster in this directory (default: that of trireme up)")
-    private Optional<Path> directory = Optional.empty();
-
-    @Option(
-            names = "--config",
-            paramLabel = "CONFIG",
-            description =
-                    "ask the server with this configuration; admin.crt and admin.key must be in its pki-dir")
-    private Optional<Path> configuration = Optional.empty();
-
-    @Option(
-            names = "--kubeconfig",
-            paramLabel = "FILE",
-            description = "ask the cluster of this kubeconfig's current context")
-    private Optional<Path> kubeconfig = Optional.empty();
+    @Mixin private CallerOptions caller;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -104,7 +84,7 @@ public final class ExplainCommand implements Callable<Integer> {
         if (limit < 0) {
             throw new ParameterException(spec.commandLine(), "--limit must not be negative");
         }
-        ApiAccess access = access();
+        ApiAccess access = caller.access();
         ApiResponse response =
                 access.get(
                         node
@@ -136,24 +116,6 @@ public final class ExplainCommand implements Callable<Integer> {
                     "expected pod NAME or node NAME, not \"" + String.join(" ", target) + '"');
         }
         return List.of(words);
-    }
-
-    private ApiAccess access() throws IOException {
-        if (configuration.isPresent() && kubeconfig.isPresent()) {
-            throw new ParameterException(
-                    spec.commandLine(), "give --config or --kubeconfig, not both");
-        }
-        if (kubeconfig.isPresent()) {
-            return ApiAccess.ofKubeconfig(kubeconfig.get());
-        }
-        if (configuration.isPresent()) {
-            var server = ServerConfig.load(configuration.get(), List.of());
-            return ApiAccess.of(
-                    server.ownApi(),
-                    ClusterPki.admin(server.pkiDir()).require("copy the operator's admin.* there"));
-        }
-        var local = LocalCluster.require(ClusterOptions.place(directory, Optional.empty()));
-        return ApiAccess.of(local.layout().balancer(), local.admin());
     }
 
     private static JsonNode document(ApiResponse response) throws IOException {

@@ -28,7 +28,6 @@ import java.util.List;
         mixinStandardHelpOptions = true)
 public final class SecretsCommand implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration POLL = Duration.ofMillis(250);
 
     @Spec private CommandSpec spec;
     @Mixin private RunningCluster cluster;
@@ -73,14 +72,7 @@ public final class SecretsCommand implements Runnable {
                             description =
                                     "afterwards delete all history from the archive, which otherwise keeps the old values until it expires")
                     boolean purgeArchive,
-            @Option(
-                            names = "--wait",
-                            paramLabel = "DURATION",
-                            defaultValue = "10m",
-                            converter = TimeoutOption.Converter.class,
-                            description =
-                                    "how long to wait for the rotation (default: ${DEFAULT-VALUE})")
-                    Duration wait,
+            @Mixin WaitOption wait,
             @Mixin ReportFormat output,
             @Mixin TimeoutOption timeout)
             throws IOException, InterruptedException {
@@ -96,7 +88,7 @@ public final class SecretsCommand implements Runnable {
                             .required("generation")
                             .asLong();
             progress("Rotation " + generation + " has begun.");
-            SecretsStatus after = await(reader, wait);
+            SecretsStatus after = wait.until("rotation", "secrets", () -> requireRotated(reader));
             if (after.clusterVersion() >= ClusterVersion.ARCHIVE.value()) {
                 progress(
                         purgeArchive
@@ -128,32 +120,18 @@ public final class SecretsCommand implements Runnable {
         return key.id();
     }
 
-    /** Waits until the rotation is done on every server that responds. */
-    private static SecretsStatus await(StatusReader reader, Duration limit)
+    /** Requires that the rotation is done on every server that responds. */
+    private static SecretsStatus requireRotated(StatusReader reader)
             throws IOException, InterruptedException {
-        long start = System.nanoTime();
-        while (true) {
-            String pending;
-            try {
-                List<ServerStatus> servers = reader.read().servers();
-                var up = responding(servers).stream().map(ServerStatus::name).toList();
-                SecretsStatus status = read(reader, servers);
-                if (status.progress() != Progress.rewriting
-                        && status.servers().stream()
-                                .allMatch(one -> one.erased() || !up.contains(one.name()))) {
-                    return status;
-                }
-                pending = "it is still " + status.progress();
-            } catch (IOException e) {
-                pending = e.getMessage();
-            }
-            if (System.nanoTime() - start > limit.toNanos()) {
-                throw new IOException(
-                        "the rotation has not finished (%s); the servers continue it, see trireme secrets status"
-                                .formatted(pending));
-            }
-            Thread.sleep(POLL);
+        List<ServerStatus> servers = reader.read().servers();
+        var up = responding(servers).stream().map(ServerStatus::name).toList();
+        SecretsStatus status = read(reader, servers);
+        if (status.progress() == Progress.rewriting
+                || status.servers().stream()
+                        .anyMatch(one -> !one.erased() && up.contains(one.name()))) {
+            throw new IOException("it is still " + status.progress());
         }
+        return status;
     }
 
     private static SecretsStatus read(StatusReader reader, List<ServerStatus> servers)
@@ -168,7 +146,7 @@ public final class SecretsCommand implements Runnable {
     }
 
     /** The servers that responded, the ready ones first. */
-    private static List<ServerStatus> responding(List<ServerStatus> servers) throws IOException {
+    static List<ServerStatus> responding(List<ServerStatus> servers) throws IOException {
         var up =
                 servers.stream()
                         .filter(server -> server.raft().isPresent())

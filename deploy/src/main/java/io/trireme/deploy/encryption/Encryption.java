@@ -1,6 +1,7 @@
 package io.trireme.deploy.encryption;
 
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.store.Consistency;
 import io.trireme.store.Revision;
@@ -9,14 +10,11 @@ import io.trireme.store.StoreException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /** A server's encryption at rest: the encrypting view of its store, and the loop that rotates. */
 public final class Encryption implements AutoCloseable {
@@ -31,15 +29,11 @@ public final class Encryption implements AutoCloseable {
     private final ServerKeys keys;
     private final Store encrypted;
     private final Rotation rotation;
-    private final Semaphore wakeups = new Semaphore(0);
+    private final RetryLoop loop =
+            new RetryLoop("encryption", "encryption step failed; retrying", IDLE, this::reconcile);
 
-    /** A platform thread, because RocksDB's compaction blocks in native code. */
-    private final Thread thread =
-            Thread.ofPlatform().name("encryption").daemon().unstarted(this::run);
-
-    private volatile boolean closed;
+    private volatile long startNanos;
     private volatile String plaintextReason = "";
-    private String lastFailure = "";
 
     /**
      * Reads the keys; starts nothing.
@@ -84,7 +78,8 @@ public final class Encryption implements AutoCloseable {
     }
 
     public void start() {
-        thread.start();
+        startNanos = System.nanoTime();
+        loop.start();
     }
 
     /** One step of the loop; returns whether there was something to do. */
@@ -102,7 +97,7 @@ public final class Encryption implements AutoCloseable {
 
     long rotate(Optional<String> keyId) {
         long generation = rotation.rotate(keyId);
-        wakeups.release();
+        loop.wake();
         return generation;
     }
 
@@ -114,42 +109,21 @@ public final class Encryption implements AutoCloseable {
         }
     }
 
-    private void run() {
-        long start = System.nanoTime();
-        try {
-            while (!closed) {
-                boolean starting = System.nanoTime() - start < STARTUP.toNanos();
-                if (!reconcile(starting)) {
-                    Duration pause = starting && !keys.codec().keyring().exists() ? BRIEF : IDLE;
-                    var _ = wakeups.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
-                }
-            }
-        } catch (InterruptedException _) {
-            // Closed.
-        }
-    }
-
-    private boolean reconcile(boolean starting) throws InterruptedException {
+    private Duration reconcile() throws InterruptedException {
+        boolean starting = System.nanoTime() - startNanos < STARTUP.toNanos();
         try {
             boolean busy = step();
             if (!starting || !keys.startedEmpty()) {
                 report(status(Consistency.SERIALIZABLE).reason());
             }
-            lastFailure = "";
-            return busy;
-        } catch (RuntimeException e) {
-            String failure = String.valueOf(e.getMessage());
-            // Without a quorum, other parts already log the cause.
-            boolean quiet =
-                    closed
-                            || failure.equals(lastFailure)
-                            || e instanceof StoreException.Unavailable;
-            log.atLevel(quiet ? Level.DEBUG : Level.WARN)
-                    .setCause(e)
-                    .log("encryption step failed; retrying");
-            lastFailure = failure;
-            return false;
+            if (busy) {
+                return Duration.ZERO;
+            }
+        } catch (StoreException.Unavailable e) {
+            // The loop's own pause would delay a new cluster's first Secret.
+            log.atDebug().setCause(e).log("encryption waits for a quorum");
         }
+        return starting && !keys.codec().keyring().exists() ? BRIEF : IDLE;
     }
 
     private void report(String reason) {
@@ -162,14 +136,6 @@ public final class Encryption implements AutoCloseable {
     /** A rewrite of RocksDB's files ends only when the store is closed. */
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
-        try {
-            if (thread.isAlive()) {
-                var _ = thread.join(IDLE);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        loop.close();
     }
 }

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /** A thread that repeats a step. A failure is logged once and kept for the status, never fatal. */
 public final class RetryLoop implements AutoCloseable {
@@ -27,6 +29,7 @@ public final class RetryLoop implements AutoCloseable {
     private final String failure;
     private final Duration retry;
     private final Step step;
+    private final Semaphore wakeups = new Semaphore(0);
     private volatile String problem = "";
     private volatile boolean closed;
     private volatile long busySinceNanos;
@@ -36,7 +39,7 @@ public final class RetryLoop implements AutoCloseable {
      * @param retry the least pause after a failure
      */
     public RetryLoop(String name, String failure, Duration retry, Step step) {
-        // A platform thread, since compression computes for long without blocking.
+        // A platform thread, since steps compute for long, or block in native code.
         this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
         this.failure = failure;
         this.retry = retry;
@@ -45,6 +48,11 @@ public final class RetryLoop implements AutoCloseable {
 
     public void start() {
         thread.start();
+    }
+
+    /** Ends the current or the next pause. */
+    public void wake() {
+        wakeups.release();
     }
 
     /** Why the last step failed; empty if it did not. */
@@ -61,7 +69,7 @@ public final class RetryLoop implements AutoCloseable {
     private void run() {
         try {
             while (!closed) {
-                Thread.sleep(attempt());
+                var _ = wakeups.tryAcquire(attempt().toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException _) {
             // Closed.
