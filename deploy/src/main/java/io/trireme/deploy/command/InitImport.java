@@ -5,6 +5,7 @@ import io.trireme.deploy.importing.Import;
 import io.trireme.deploy.importing.ImportedSettings;
 import io.trireme.deploy.install.Init;
 import io.trireme.deploy.install.Machine;
+import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.install.MachineSpec;
 import io.trireme.deploy.install.Restore;
 import io.trireme.deploy.pki.PrivateFolder;
@@ -30,8 +31,7 @@ import java.util.stream.Stream;
 
 /** {@code init --import}: an import into a temporary backup, and {@code init --restore} from it. */
 final class InitImport {
-    /** A fixed place, so that the next run deletes what a killed one left. */
-    private static final Path WORK = Path.of("/var/lib/trireme-import");
+    private static final Path WORK = MachineFiles.SYSTEM.importWork();
 
     /** The keys that an import detects. {@code init} applies the others itself. */
     private static final List<String> DETECTED =
@@ -76,6 +76,8 @@ final class InitImport {
             PrivateFolder.delete(WORK);
         }
         PrivateFolder.make(WORK);
+        // This runs after the import has deleted its own files, also after Ctrl-C.
+        WORK.toFile().deleteOnExit();
         var settings = new TreeMap<>(own.settings());
         settings.keySet().retainAll(DETECTED);
         try (var work = new Import(WORK, InstantSource.system().instant())) {
@@ -90,8 +92,6 @@ final class InitImport {
                             with(own, found),
                             Optional.of(restore.importedFrom(source.orElseThrow())));
             return with(init.run(tokenLifetime), found);
-        } finally {
-            PrivateFolder.delete(WORK);
         }
     }
 

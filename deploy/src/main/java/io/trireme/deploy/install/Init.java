@@ -1,5 +1,6 @@
 package io.trireme.deploy.install;
 
+import io.trireme.api.io.Durable;
 import io.trireme.api.names.IpRange;
 import io.trireme.deploy.config.BackupSettings;
 import io.trireme.deploy.config.ConfigException;
@@ -11,6 +12,7 @@ import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.node.agent.CaHash;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,6 +64,9 @@ public final class Init {
             createSecrets(settings);
             machine.configureServer(spec, settings, List.of());
         }
+        if (Files.deleteIfExists(machine.files().restoreMark())) {
+            Durable.sync(machine.files().etc());
+        }
         ServerConfig server = machine.findServer().orElseThrow();
         machine.start(Service.SERVER);
         Waiter waiter = machine.waiter();
@@ -87,9 +92,15 @@ public final class Init {
         }
     }
 
-    /** A killed run may have left half a CA. Nothing has used it if no server has run. */
+    /**
+     * A killed run may have left half a CA or a restored store. Nothing has used them if no server
+     * has run.
+     */
     void createSecrets(ServerSettings settings) throws IOException {
         MachineFiles files = machine.files();
+        if (Files.exists(files.restoreMark())) {
+            MachineFiles.delete(files.store());
+        }
         for (Path used : List.of(files.store(), files.adminKubeconfig())) {
             if (MachineFiles.hasContent(used)) {
                 throw new ConfigException(
@@ -99,6 +110,8 @@ public final class Init {
         }
         MachineFiles.delete(files.pki());
         if (restore.isPresent()) {
+            MachineFiles.delete(files.unfinishedStore());
+            MachineFiles.write(files.restoreMark(), "");
             restore.get().apply(settings.validate());
             machine.report(restore.get().describe());
             machine.report(BackupSettings.NOT_RESTORED + " in " + files.serverConfig());

@@ -31,6 +31,7 @@ record MachineCleanup(MachineFiles files, Services services, Consumer<String> pr
             MachineFiles.delete(path);
         }
         deleteLogs();
+        MachineFiles.delete(files.importWork());
         Files.delete(files.installRecord());
         MachineFiles.deleteIfEmpty(files.etc());
         MachineFiles.deleteIfEmpty(files.serverState());

@@ -76,6 +76,21 @@ public record MachineFiles(Path root) {
         return serverState().resolve("store");
     }
 
+    /** A restore builds the store here. */
+    Path unfinishedStore() {
+        return serverState().resolve("store.restoring");
+    }
+
+    /** Exists from the beginning of a restore until just before its server first starts. */
+    Path restoreMark() {
+        return etc().resolve("restoring");
+    }
+
+    /** The temporary files of an import: a fixed place, so that a later command finds them. */
+    public Path importWork() {
+        return root.resolve("var/lib/trireme-import");
+    }
+
     Path backups() {
         return serverState().resolve("backups");
     }
@@ -111,6 +126,8 @@ public record MachineFiles(Path root) {
     List<Path> state() {
         return List.of(
                 store(),
+                unfinishedStore(),
+                restoreMark(),
                 agentData(),
                 adminKubeconfig(),
                 agentToken(),

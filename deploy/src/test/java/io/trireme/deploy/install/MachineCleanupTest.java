@@ -189,6 +189,31 @@ final class MachineCleanupTest {
     }
 
     @Test
+    void initDeletesARestoredStoreThatNoServerHasUsed() throws Exception {
+        ServerSettings settings = install(Map.of());
+        Files.delete(files.serverConfig());
+        write(files.restoreMark(), "");
+
+        new Init(machine, spec(Map.of()), Optional.empty()).createSecrets(settings);
+
+        assertFalse(MachineFiles.hasContent(files.store()));
+    }
+
+    @Test
+    void leaveDeletesWhatAKilledImportLeft() throws Exception {
+        install(Map.of());
+        write(files.unfinishedStore().resolve("member"), "");
+        write(files.importWork().resolve("pki/ca.key"), "");
+        write(files.restoreMark(), "");
+
+        forceLeave();
+
+        for (Path left : List.of(files.serverState(), files.importWork(), files.restoreMark())) {
+            assertFalse(Files.exists(left), left::toString);
+        }
+    }
+
+    @Test
     void memberOfTheSameNameAtAnotherAddressIsNotThisServer() throws Exception {
         var server = install(Map.of()).validate();
         Leave.requireOwnAddress(server, new HostPort("192.0.2.11", 2380));
