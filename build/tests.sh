@@ -28,6 +28,7 @@ need_test_programs() {
   need npm "it installs ESLint and TypeScript" npm
   need chromium "tests open the console in it" chromium
   need chromedriver "tests drive Chromium with it" chromium-driver
+  need curl "tests call an S3 server and an Ingress with it" curl
   need_static_busybox
   [ "$(id -u)" = 0 ] || return 0
   need_node_programs
@@ -37,7 +38,6 @@ need_test_programs() {
 }
 
 need_add_on_programs() {
-  need curl "tests call an Ingress with it" curl
   need_without_service docker-registry "tests pull images from it" docker-registry
   compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || need_stopped postgresql "tests fail a database over" pg_ctlcluster
   need_stopped patroni "tests let it elect a primary"
@@ -95,6 +95,9 @@ run_tests() {
     need_test_programs
     [[ $groups != *add-ons* ]] || need_add_on_programs
     [[ $groups != *systemd* ]] || [ "$(id -u)" != 0 ] || need mmdebstrap "it builds Debian machines" mmdebstrap
+    # Debian has no S3 server, and not everybody has micromamba.
+    PATH=$PATH:$PWD/target/tools/minio/bin
+    (need_from_conda_forge minio minio-server) || groups="${groups:+$groups&}!minio"
     lint
     [ "$(id -u)" = 0 ] || groups="${groups:+$groups&}!root"
   fi
@@ -108,6 +111,9 @@ run_tests() {
     'no recordings' . -maxdepth 4 -name 'TEST-*.xml' -newer target/tests-started
   if [[ $groups == *'!root'* ]]; then
     left_out "because namespaces, mounts and containers need root" '@Tag("root")' ./*/src/test -name "$sources"
+  fi
+  if [[ $groups == *'!minio'* ]]; then
+    left_out "because minio is missing, and micromamba did not install it" '@Tag("minio")' ./*/src/test -name "$sources"
   fi
   if [ -n "$quick" ]; then
     left_out "because they need Linux or another program" '@Tag("linux")' ./*/src/test -name "$sources"

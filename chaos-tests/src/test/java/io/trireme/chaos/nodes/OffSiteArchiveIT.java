@@ -33,7 +33,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
 /** Clusters that lose everything but a bucket on a real S3 server and the recovery key. */
-@Tag("add-ons")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class OffSiteArchiveIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -47,7 +46,29 @@ final class OffSiteArchiveIT {
     private final NavigableMap<Integer, Instant> acknowledged = new ConcurrentSkipListMap<>();
 
     @Test
+    @Tag("minio")
+    void singleServerComesBackFromTheBucket() throws Exception {
+        loseEverythingAndRestore(1, (_, _, _) -> {});
+    }
+
+    @Test
+    @Tag("add-ons")
     void loadedClusterLosesItsUploadersAndThenAllDisks() throws Exception {
+        loseEverythingAndRestore(
+                3,
+                (cluster, minio, url) -> {
+                    awaitUpload(cluster);
+                    padListing(minio, url, cluster);
+                    survive(cluster, minio);
+                });
+    }
+
+    /** Faults that the cluster survives before its loss. */
+    private interface Faults {
+        void cause(RunningCluster cluster, Minio minio, String url) throws Exception;
+    }
+
+    private void loseEverythingAndRestore(int servers, Faults faults) throws Exception {
         Path key = root.resolve("recovery.key");
         try (var minio =
                 new Minio(Programs.HOST, Files.createDirectory(root.resolve("s3")), "127.0.0.1")) {
@@ -57,14 +78,12 @@ final class OffSiteArchiveIT {
             try (var cluster =
                     RunningCluster.upWithSettings(
                             Files.createDirectory(root.resolve("old")),
-                            3,
+                            servers,
                             List.of("archive-url=" + url))) {
                 Files.copy(cluster.folder().resolve("pki/recovery.key"), key);
                 Thread writer = Thread.ofPlatform().daemon().start(() -> write(cluster));
                 try {
-                    awaitUpload(cluster);
-                    padListing(minio, url, cluster);
-                    survive(cluster, minio);
+                    faults.cause(cluster, minio, url);
                     offSite = awaitUpload(cluster);
                     lost = Instant.now();
                     for (String server : cluster.servers()) {
@@ -225,6 +244,7 @@ final class OffSiteArchiveIT {
     }
 
     @Test
+    @Tag("add-ons")
     @Tag("root")
     void initRestoresFromTheBucketAndAWorkersPodKeepsRunning() throws Exception {
         try (var machines = EmptyMachines.boot()) {
