@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * A real etcd, kube-apiserver and kube-controller-manager on loopback, with kubeadm's files. There
  * are no webhooks, aggregated APIs or node addresses, so they call only each other.
  */
-final class OldCluster implements AutoCloseable {
+public final class OldCluster implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private static final String CERTIFICATES =
@@ -60,7 +60,7 @@ final class OldCluster implements AutoCloseable {
     private final String peerUrl;
     private final Map<String, Process> processes = new LinkedHashMap<>();
 
-    OldCluster(Path directory) throws IOException {
+    public OldCluster(Path directory) throws IOException {
         var ports = new FreePorts(RandomGenerator.getDefault());
         this.directory = directory;
         this.apiPort = ports.next();
@@ -68,7 +68,7 @@ final class OldCluster implements AutoCloseable {
         this.peerUrl = "http://127.0.0.1:" + ports.next();
     }
 
-    void start() throws IOException, InterruptedException {
+    public void start() throws IOException, InterruptedException {
         run(List.of("bash", "-c", CERTIFICATES, "-", directory.toString()));
         Files.writeString(directory.resolve("encryption.yaml"), ENCRYPTION);
         start(
@@ -110,7 +110,7 @@ final class OldCluster implements AutoCloseable {
     }
 
     /** A kubectl with a client certificate of the old CA. */
-    Kubectl kubectl(String user) throws IOException {
+    public Kubectl kubectl(String user) throws IOException {
         return kubectl(
                 user, "client-certificate: pki/%1$s.crt, client-key: pki/%1$s.key".formatted(user));
     }
@@ -131,7 +131,7 @@ final class OldCluster implements AutoCloseable {
         return Kubectl.of(file, directory);
     }
 
-    Path saveSnapshot() throws IOException, InterruptedException {
+    public Path saveSnapshot() throws IOException, InterruptedException {
         Path file = directory.resolve("snapshot.db");
         Path pki = directory.resolve("pki");
         run(
