@@ -24,7 +24,7 @@ final class DeclaredFields {
     /** Returns a copy. A missing object stays missing. */
     static JsonNode of(JsonNode object) {
         JsonNode copy = object.deepCopy();
-        if (copy instanceof ObjectNode root) {
+        if (copy instanceof ObjectNode root && !declaresStatus(object)) {
             root.remove("status");
         }
         if (copy.path("metadata") instanceof ObjectNode metadata) {
@@ -35,5 +35,15 @@ final class DeclaredFields {
             }
         }
         return copy;
+    }
+
+    /** In a custom kind without the status subresource, the status is a field like any other. */
+    private static boolean declaresStatus(JsonNode object) {
+        return object.at("/metadata/managedFields")
+                .valueStream()
+                .anyMatch(
+                        entry ->
+                                !entry.has("subresource")
+                                        && entry.path("fieldsV1").has("f:status"));
     }
 }

@@ -98,6 +98,19 @@ final class HistoryReaderTest {
     }
 
     @Test
+    void statusIsShownIfItIsWrittenWithTheObjectItself() throws IOException {
+        String object =
+                "{metadata: {managedFields: [{%sfieldsV1: {'f:status': {}}}]}, status: {words: %d}}";
+        history.put(SECRET, object.formatted("", 1));
+        history.put(SECRET, object.formatted("", 2));
+        assertTrue(versions(0, 1).versions().getFirst().diff().endsWith("+  words: 2\n"));
+
+        history.put(SECRET, object.formatted("subresource: status, ", 3));
+        history.put(SECRET, object.formatted("subresource: status, ", 4));
+        assertEquals(1, versions(0, 1).statusOnly());
+    }
+
+    @Test
     void changeOfTheManagersAloneIsLeftOutEvenAsTheFirstInThePeriod() throws IOException {
         history.put(SECRET, "{metadata: {managedFields: [{manager: a}]}}");
         history.put(SECRET, "{metadata: {managedFields: [{manager: b}]}}");
