@@ -140,6 +140,29 @@ class EventRecorderTest {
     }
 
     @Test
+    void notesOfManyObjectsBeyondTheQueueAreDroppedAndCounted() {
+        var server = new FakeApiServer(InstantSource.system());
+        var recorded = new CompletableFuture<Boolean>();
+        server.intercept(_ -> recorded.join());
+        var metrics = new MetricRegistry();
+        var recorder =
+                ApiEventRecorder.open(
+                        new ApiClient(server), "test", "", InstantSource.system(), metrics);
+
+        for (int i = 0; i < 10_000; i++) {
+            ConfigMap about = map();
+            about.getMetadata().setName("map-" + i);
+            recorder.warning(about, "Failed", "again");
+        }
+
+        long dropped = metrics.counter("event_recorder_dropped_total").getCount();
+        recorded.complete(true);
+        recorder.close(Duration.ofMinutes(1));
+        assertTrue(dropped > 0, "the queue has no limit");
+        assertEquals(10_000 - dropped, server.stored(Event.class).size());
+    }
+
+    @Test
     void backlogIsWrittenConcurrentlyAndInOrderForEachObject() {
         var server = new FakeApiServer(InstantSource.system());
         var recorded = new CompletableFuture<Boolean>();

@@ -36,6 +36,7 @@ record MachineCleanup(MachineFiles files, Services services, Consumer<String> pr
         MachineFiles.delete(files.runnerState());
         Files.deleteIfExists(files.serverTrigger());
         deleteLogs();
+        MachineFiles.delete(files.importWork());
         Files.delete(files.installRecord());
         MachineFiles.deleteIfEmpty(files.etc());
         MachineFiles.deleteIfEmpty(files.serverState());
