@@ -6,6 +6,8 @@ import io.trireme.client.informer.RequiredInformers;
 import io.trireme.controllers.cache.ClusterCaches;
 import io.trireme.controllers.cache.MetadataCaches;
 
+import java.util.function.Supplier;
+
 /**
  * What a controller is made of; each takes what it needs.
  *
@@ -23,8 +25,8 @@ record ControllerParts(
         return config.selection().workers();
     }
 
-    String rootCertificates() {
-        return config.cluster().rootCertificates();
+    Supplier<String> rootCertificates() {
+        return keys().cas().orElse(config.cluster()::rootCertificates);
     }
 
     NetworkConfig network() {

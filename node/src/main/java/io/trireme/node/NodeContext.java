@@ -32,7 +32,32 @@ public record NodeContext(
         EventLoopGroup eventLoops,
         InstantSource clock,
         RandomGenerator random,
-        MetricRegistry metrics) {
+        MetricRegistry metrics,
+        TokenSigningKey tokenKey) {
+    /** The context of a node that does not follow the servers' signing key. */
+    public NodeContext(
+            String nodeName,
+            List<InetAddress> nodeAddresses,
+            ApiClient client,
+            SharedInformers informers,
+            EventRecorder events,
+            EventLoopGroup eventLoops,
+            InstantSource clock,
+            RandomGenerator random,
+            MetricRegistry metrics) {
+        this(
+                nodeName,
+                nodeAddresses,
+                client,
+                informers,
+                events,
+                eventLoops,
+                clock,
+                random,
+                metrics,
+                new TokenSigningKey());
+    }
+
     /** The context of a node with one address. */
     public NodeContext(
             String nodeName,

@@ -26,6 +26,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
@@ -56,17 +58,49 @@ public final class ClientCertificates {
     /** The search for a chain grows fast with the number of certificates to choose from. */
     private static final int INTERMEDIATES_MAX = 5;
 
-    private final List<X509Certificate> authorities;
+    private final Supplier<List<X509Certificate>> cas;
+    private volatile Trust trust;
+    private volatile BiConsumer<User, List<X509Certificate>> observer = (_, _) -> {};
 
-    /** Chains whose signatures held; their dates are checked each time. */
-    private final Map<Presented, Verified> verified = LruMaps.atMost(CACHE_MAX);
+    /**
+     * @param verified chains whose signatures held; their dates are checked each time
+     */
+    private record Trust(List<X509Certificate> cas, Map<Presented, Verified> verified) {}
 
     private record Presented(X509Certificate leaf, List<X509Certificate> intermediates) {}
 
     private record Verified(User user, List<X509Certificate> chain) {}
 
     public ClientCertificates(List<X509Certificate> authorities) {
-        this.authorities = authorities.stream().filter(ClientCertificates::forClients).toList();
+        this(() -> authorities);
+    }
+
+    /**
+     * @param cas called for each request, so a change also applies to open connections
+     */
+    public ClientCertificates(Supplier<List<X509Certificate>> cas) {
+        this.cas = cas;
+        this.trust = new Trust(cas.get(), LruMaps.atMost(CACHE_MAX));
+    }
+
+    /** Reports each accepted certificate with its chain up to the CA. It must not block. */
+    public void observe(BiConsumer<User, List<X509Certificate>> observer) {
+        this.observer = observer;
+    }
+
+    /** A value that changes with the CAs, for the keys of caches that must not outlive them. */
+    public int version() {
+        return cas.get().hashCode();
+    }
+
+    private Trust currentTrust() {
+        Trust known = trust;
+        List<X509Certificate> current = cas.get();
+        if (!known.cas.equals(current)) {
+            known = new Trust(current, LruMaps.atMost(CACHE_MAX));
+            trust = known;
+        }
+        return known;
     }
 
     /** The user of a request's certificate; empty if it has none that is valid. */
@@ -86,12 +120,15 @@ public final class ClientCertificates {
                         leaf,
                         intermediates.subList(
                                 0, Math.min(intermediates.size(), INTERMEDIATES_MAX)));
-        Verified known = verified.get(presented);
-        if (known != null && isCurrent(known.chain, now)) {
-            return Optional.of(known.user);
+        Trust current = currentTrust();
+        var found =
+                Optional.ofNullable(current.verified.get(presented))
+                        .filter(known -> isCurrent(known.chain, now));
+        if (found.isEmpty()) {
+            found = verify(presented, current.cas, now);
+            found.ifPresent(result -> current.verified.put(presented, result));
         }
-        var found = verify(presented, now);
-        found.ifPresent(result -> verified.put(presented, result));
+        found.ifPresent(result -> observer.accept(result.user, result.chain));
         return found.map(Verified::user);
     }
 
@@ -106,11 +143,12 @@ public final class ClientCertificates {
         }
     }
 
-    private Optional<Verified> verify(Presented presented, Instant now) {
+    private Optional<Verified> verify(
+            Presented presented, List<X509Certificate> authorities, Instant now) {
         var leaf = presented.leaf;
         var anchors = new LinkedHashSet<TrustAnchor>();
         for (var authority : authorities) {
-            if (isCurrent(List.of(authority), now)) {
+            if (forClients(authority) && isCurrent(List.of(authority), now)) {
                 anchors.add(new TrustAnchor(authority, null));
             }
         }

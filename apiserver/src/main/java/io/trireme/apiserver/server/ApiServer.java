@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,6 +59,8 @@ public final class ApiServer implements AutoCloseable {
     private final FlowControlMaintenance flowControl;
     private final StatusReplies failures;
     private final List<Readiness> ready = new ArrayList<>();
+    private final ClientCertificates certificates;
+    private volatile List<X509Certificate> clientCas;
     private HttpServer http;
     private volatile boolean stopping;
 
@@ -111,10 +114,12 @@ public final class ApiServer implements AutoCloseable {
                                 parts.extensions(),
                                 parts.clock()));
         var known = new FromCatalog<>(parts.catalog(), ApiServer::groupResources);
+        this.clientCas = clientCas(config);
+        this.certificates = new ClientCertificates(() -> clientCas);
         this.chain =
                 new RequestChain(
                         new RequestChain.Parts(
-                                certificates(config),
+                                certificates,
                                 new NodeRevocation(parts.objects()),
                                 tokens,
                                 authorizer,
@@ -269,13 +274,13 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    private static ClientCertificates certificates(ApiServerConfig config) {
+    private static List<X509Certificate> clientCas(ApiServerConfig config) {
         var file = config.http().tls().clientCa();
         if (file.isEmpty()) {
-            return new ClientCertificates(List.of());
+            return List.of();
         }
         try {
-            return new ClientCertificates(Pem.certificates(Files.readAllBytes(file.get())));
+            return Pem.certificates(Files.readAllBytes(file.get()));
         } catch (IOException | IllegalArgumentException e) {
             throw ServerStartException.unusable("client CA", file.get(), e);
         }
@@ -293,9 +298,16 @@ public final class ApiServer implements AutoCloseable {
 
     /**
      * Presents another serving certificate on new connections; see {@link HttpServer#reloadTls}.
+     * The client CAs apply to the next request of every connection.
      */
     public void reloadTls(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> cas) {
         http.reloadTls(chain, key, cas);
+        clientCas = List.copyOf(cas);
+    }
+
+    /** See {@link ClientCertificates#observe}. */
+    public void observeCertificates(BiConsumer<User, List<X509Certificate>> observer) {
+        certificates.observe(observer);
     }
 
     /** The handler for in-process callers. */

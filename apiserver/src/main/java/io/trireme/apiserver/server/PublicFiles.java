@@ -5,8 +5,8 @@ import io.trireme.apiserver.ApiReply;
 import java.util.Optional;
 
 /**
- * Static files that hold no data of the cluster. Their requests skip authentication, audit, flow
- * control and authorization, so a sign-in page loads even where anonymous requests are off.
+ * Files that anyone may read. Their requests skip authentication, audit, flow control and
+ * authorization, so a sign-in page loads even where anonymous requests are off.
  */
 @FunctionalInterface
 public interface PublicFiles {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Users by service account tokens. */
 public final class ServiceAccountTokens {
@@ -36,8 +37,10 @@ public final class ServiceAccountTokens {
     private final InstantSource clock;
     private final LegacyTokens legacy;
 
-    /** The digests of tokens with a valid signature, which is too costly to check per request. */
-    private final Map<String, Boolean> verified = LruMaps.atMost(4096);
+    /** The key's id by the token's digest: a signature is too costly to check per request. */
+    private final Map<String, String> verified = LruMaps.atMost(4096);
+
+    private volatile Consumer<User> oldKeyObserver = _ -> {};
 
     public ServiceAccountTokens(TokenIssuer issuer, BoundObjects objects, InstantSource clock) {
         this.issuer = issuer;
@@ -50,6 +53,11 @@ public final class ServiceAccountTokens {
         return issuer;
     }
 
+    /** Reports each accepted token that is not of the signing key. It must not block. */
+    public void observeOldKeys(Consumer<User> observer) {
+        oldKeyObserver = observer;
+    }
+
     /**
      * @param asked the audiences of which the token must be for one
      * @throws io.trireme.store.StoreException the store was asked and did not answer
@@ -60,11 +68,14 @@ public final class ServiceAccountTokens {
             return new TokenVerdict.Unknown();
         }
         String digest = Sha256.hex(token);
-        if (verified.get(digest) == null) {
-            if (!parsed.get().isSignedBy(issuer.keys())) {
+        TokenKeys keys = issuer.keys().current();
+        Optional<TokenKey> key = Optional.ofNullable(verified.get(digest)).flatMap(keys::find);
+        if (key.isEmpty()) {
+            key = parsed.get().findSigner(keys);
+            if (key.isEmpty()) {
                 return new TokenVerdict.Refused("invalid signature, no keys found");
             }
-            verified.put(digest, true);
+            verified.put(digest, key.get().id());
         }
         boolean old = parsed.get().issuer().equals(LegacyTokens.ISSUER);
         var claims = TokenClaims.of(parsed.get().claims());
@@ -78,9 +89,15 @@ public final class ServiceAccountTokens {
                             + " is invalid for the target audiences "
                             + GoText.quoted(asked));
         }
-        return old
-                ? legacy.authenticate(token, parsed.get().claims(), common)
-                : validate(claims, common);
+        TokenVerdict result =
+                old
+                        ? legacy.authenticate(token, parsed.get().claims(), common)
+                        : validate(claims, common);
+        if (!key.get().id().equals(keys.own().id())
+                && result instanceof TokenVerdict.Accepted(var user, _)) {
+            oldKeyObserver.accept(user);
+        }
+        return result;
     }
 
     private boolean isOurs(String name) {
@@ -196,7 +213,7 @@ public final class ServiceAccountTokens {
     /** The names of the algorithms that tokens are signed with, each once. */
     public List<String> algorithms() {
         return new ArrayList<>(
-                issuer.keys().all().stream()
+                issuer.keys().current().all().stream()
                         .map(key -> key.algorithm().name())
                         .distinct()
                         .toList());
@@ -204,6 +221,6 @@ public final class ServiceAccountTokens {
 
     /** The public keys as JSON Web Keys. */
     public List<ObjectNode> webKeys() {
-        return issuer.keys().all().stream().map(TokenKey::webKey).toList();
+        return issuer.keys().current().all().stream().map(TokenKey::webKey).toList();
     }
 }

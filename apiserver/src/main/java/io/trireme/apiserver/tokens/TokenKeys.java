@@ -14,6 +14,7 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The key that signs the cluster's tokens, the same on all servers, and the public keys whose
@@ -24,14 +25,26 @@ public final class TokenKeys {
     private final PrivateKey signing;
     private final List<TokenKey> keys;
 
+    private volatile TokenKeys current = this;
+
+    /** The signing key may be anywhere in the list, because two files cannot change at once. */
     private TokenKeys(PrivateKey signing, List<PublicKey> keys) {
         this.signing = signing;
-        this.keys = keys.stream().map(TokenKey::of).toList();
-        byte[] text = this.keys.getFirst().id().getBytes(US_ASCII);
-        if (TokenAlgorithm.of(signing) != own().algorithm() || !own().verifies(text, sign(text))) {
-            throw new IllegalArgumentException(
-                    "a private key that does not match the first public key");
-        }
+        List<TokenKey> all = keys.stream().map(TokenKey::of).toList();
+        byte[] text = all.getFirst().id().getBytes(US_ASCII);
+        byte[] signature = sign(text);
+        TokenKey own =
+                all.stream()
+                        .filter(
+                                key ->
+                                        key.algorithm() == TokenAlgorithm.of(signing)
+                                                && key.verifies(text, signature))
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new IllegalArgumentException(
+                                                "a private key that does not match any public key"));
+        this.keys = Stream.concat(Stream.of(own), all.stream()).distinct().toList();
     }
 
     public static TokenKeys of(KeyPair pair) {
@@ -39,7 +52,7 @@ public final class TokenKeys {
     }
 
     /**
-     * Reads a private key, and public keys of which the first belongs to it, from PEM.
+     * Reads a private key, and public keys of which one belongs to it, from PEM.
      *
      * @throws IllegalArgumentException if they are not such keys; the words go on after "the file
      *     holds"
@@ -48,6 +61,21 @@ public final class TokenKeys {
         return new TokenKeys(
                 Pem.privateKey(Files.readAllBytes(privateKey)),
                 Pem.publicKeys(Files.readAllBytes(publicKeys)));
+    }
+
+    /** Signs and verifies with other keys from now on. */
+    public void replace(TokenKeys next) {
+        current = next;
+    }
+
+    /** The keys in use, which {@link #replace} does not change. */
+    TokenKeys current() {
+        return current;
+    }
+
+    /** The header {@code kid} of new tokens. */
+    public String signingKeyId() {
+        return current.own().id();
     }
 
     /** The key that new tokens are verified with. */
@@ -66,7 +94,7 @@ public final class TokenKeys {
 
     byte[] sign(byte[] text) {
         try {
-            var signer = Signature.getInstance(own().algorithm().signature());
+            var signer = Signature.getInstance(TokenAlgorithm.of(signing).signature());
             signer.initSign(signing);
             signer.update(text);
             return signer.sign();

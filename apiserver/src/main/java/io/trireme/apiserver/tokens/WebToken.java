@@ -68,13 +68,14 @@ record WebToken(
         return claims.path("iss").asString("");
     }
 
-    /** Whether one of the keys has signed it. A header that names a key is held to it. */
-    boolean isSignedBy(TokenKeys keys) {
+    /** The key that has signed it. A header that names a key is held to it. */
+    Optional<TokenKey> findSigner(TokenKeys keys) {
         List<TokenKey> candidates =
                 keyId.isEmpty() ? keys.all() : keys.find(keyId).map(List::of).orElse(List.of());
         return candidates.stream()
                 .filter(key -> key.algorithm().name().equals(algorithm))
-                .anyMatch(key -> key.verifies(signed, signature));
+                .filter(key -> key.verifies(signed, signature))
+                .findFirst();
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLSocket;
 
@@ -39,6 +40,13 @@ public final class UpstreamTls {
             Collection<X509Certificate> authorities, Optional<ClientIdentity> identity) {
         var verifier = new ServerVerifier(authorities, InstantSource.system());
         return new UpstreamTls(ClientTls.verifying(verifier), identity);
+    }
+
+    /** As {@link #verifying}, with CAs that may change. */
+    public static UpstreamTls verifyingByCurrent(
+            Supplier<List<X509Certificate>> cas, Optional<ClientIdentity> identity) {
+        return new UpstreamTls(
+                ClientTls.verifying(new ServerVerifier(cas, InstantSource.system())), identity);
     }
 
     /** As {@link #verifying}, with the machine's CAs. */

@@ -18,6 +18,7 @@ import io.trireme.controllers.loop.QueueLoop;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Fills the Secrets that ask for a token, and removes them with their account. */
 public final class TokenSecretLoop {
@@ -37,7 +38,7 @@ public final class TokenSecretLoop {
 
     private final Informer<Secret> cache;
     private final Informer<ServiceAccount> accountCache;
-    private final String rootCertificates;
+    private final Supplier<String> rootCertificates;
     private final AccountTokenSigner signer;
     private final ResourceClient<Secret> secrets;
     private final ResourceClient<ServiceAccount> accounts;
@@ -45,7 +46,7 @@ public final class TokenSecretLoop {
     private TokenSecretLoop(
             Informer<Secret> cache,
             Informer<ServiceAccount> accountCache,
-            String rootCertificates,
+            Supplier<String> rootCertificates,
             AccountTokenSigner signer,
             LeaderTerm term) {
         this.cache = cache;
@@ -65,7 +66,7 @@ public final class TokenSecretLoop {
     public static ControlLoop of(
             ClusterCaches caches,
             Informer<Secret> secrets,
-            String rootCertificates,
+            Supplier<String> rootCertificates,
             AccountTokenSigner signer,
             int workers,
             MetricRegistry metrics) {
@@ -100,7 +101,7 @@ public final class TokenSecretLoop {
             return Optional.empty();
         }
         Optional<Secret> filled =
-                TokenSecretPlan.filled(secret, account.get(), rootCertificates, signer);
+                TokenSecretPlan.filled(secret, account.get(), rootCertificates.get(), signer);
         if (filled.isPresent()) {
             Secret _ = secrets.update(filled.get());
         }

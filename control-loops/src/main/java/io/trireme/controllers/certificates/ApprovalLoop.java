@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Approves what kubelets ask for, if they may. */
 public final class ApprovalLoop {
@@ -28,12 +29,12 @@ public final class ApprovalLoop {
     private final ResourceClient<CertificateSigningRequest> requests;
 
     private final ServingApproval serving;
-    private final String casPem;
+    private final Supplier<String> casPem;
 
     private ApprovalLoop(
             Informer<CertificateSigningRequest> cache,
             ServingApproval serving,
-            String casPem,
+            Supplier<String> casPem,
             LeaderTerm term) {
         this.casPem = casPem;
         this.serving = serving;
@@ -51,7 +52,7 @@ public final class ApprovalLoop {
             Informer<CertificateSigningRequest> cache,
             Informer<Service> services,
             Optional<CertificateSigner> signer,
-            String casPem,
+            Supplier<String> casPem,
             int workers,
             MetricRegistry metrics) {
         var serving =
@@ -94,7 +95,7 @@ public final class ApprovalLoop {
      */
     private CertificateSigningRequest decide(CertificateSigningRequest request, ApprovalPlan plan)
             throws InterruptedException {
-        Optional<NodeClientRequest> asked = NodeClientRequest.find(request, casPem);
+        Optional<NodeClientRequest> asked = NodeClientRequest.find(request, casPem.get());
         Optional<String> objection =
                 asked.isEmpty()
                         ? Optional.empty()

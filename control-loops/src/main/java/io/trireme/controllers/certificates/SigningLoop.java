@@ -25,6 +25,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** Signs approved requests, and reports those that this server cannot sign. */
 public final class SigningLoop {
@@ -41,7 +42,7 @@ public final class SigningLoop {
     private final Informer<CertificateSigningRequest> cache;
     private final Optional<CertificateSigner> signer;
     private final String server;
-    private final String casPem;
+    private final Supplier<String> casPem;
     private final LeaderTerm term;
     private final ResourceClient<CertificateSigningRequest> requests;
 
@@ -49,7 +50,7 @@ public final class SigningLoop {
             Informer<CertificateSigningRequest> cache,
             Optional<CertificateSigner> signer,
             String server,
-            String casPem,
+            Supplier<String> casPem,
             LeaderTerm term) {
         this.casPem = casPem;
         this.server = server;
@@ -64,7 +65,7 @@ public final class SigningLoop {
             Informer<CertificateSigningRequest> cache,
             Optional<CertificateSigner> signer,
             String server,
-            String casPem,
+            Supplier<String> casPem,
             int workers,
             MetricRegistry metrics) {
         WorkQueue<ObjectKey> queue = QueueLoop.queue(NAME, metrics);
@@ -98,7 +99,8 @@ public final class SigningLoop {
                 case SigningPlan.Refuse(var message) ->
                         fail(request, "SignerValidationFailure", message);
                 case SigningPlan.Sign(var terms) -> {
-                    Optional<NodeClientRequest> node = NodeClientRequest.find(request, casPem);
+                    Optional<NodeClientRequest> node =
+                            NodeClientRequest.find(request, casPem.get());
                     if (node.isPresent()) {
                         return signForNode(request, node.get(), terms);
                     }

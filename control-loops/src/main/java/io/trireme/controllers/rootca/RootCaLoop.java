@@ -16,16 +16,17 @@ import io.trireme.controllers.loop.QueueLoop;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Keeps the root CA ConfigMaps. */
 public final class RootCaLoop {
     public static final String NAME = "root-ca-certificate-publisher-controller";
 
     private final ClusterCaches caches;
-    private final String certificates;
+    private final Supplier<String> certificates;
     private final ResourceClient<ConfigMap> configMaps;
 
-    private RootCaLoop(ClusterCaches caches, String certificates, LeaderTerm term) {
+    private RootCaLoop(ClusterCaches caches, Supplier<String> certificates, LeaderTerm term) {
         this.caches = caches;
         this.certificates = certificates;
         this.configMaps = term.client().resource(ConfigMap.class);
@@ -37,7 +38,10 @@ public final class RootCaLoop {
      * @param certificates PEM
      */
     public static ControlLoop of(
-            ClusterCaches caches, String certificates, int workers, MetricRegistry metrics) {
+            ClusterCaches caches,
+            Supplier<String> certificates,
+            int workers,
+            MetricRegistry metrics) {
         WorkQueue<String> queue = QueueLoop.queue(NAME, metrics);
         caches.namespaces()
                 .addHandler(
@@ -59,7 +63,7 @@ public final class RootCaLoop {
         }
         Optional<ConfigMap> present =
                 caches.rootCaConfigMaps().find(new ObjectKey(name, ClusterCaches.ROOT_CA));
-        Optional<ConfigMap> wanted = RootCaPlan.of(name, certificates, present);
+        Optional<ConfigMap> wanted = RootCaPlan.of(name, certificates.get(), present);
         try {
             if (wanted.isPresent()) {
                 ConfigMap _ =

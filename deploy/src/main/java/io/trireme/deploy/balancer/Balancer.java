@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
 
@@ -61,6 +62,16 @@ public final class Balancer implements AutoCloseable {
      */
     public static Balancer open(
             HostPort bind, List<HostPort> backends, SSLContext tls, Duration probeInterval)
+            throws IOException {
+        return open(bind, backends, () -> tls, probeInterval);
+    }
+
+    /** As above, with a context that is asked for at each probe, since the CA may be rotated. */
+    public static Balancer open(
+            HostPort bind,
+            List<HostPort> backends,
+            Supplier<SSLContext> tls,
+            Duration probeInterval)
             throws IOException {
         var listener = new ServerSocket();
         listener.setReuseAddress(true);

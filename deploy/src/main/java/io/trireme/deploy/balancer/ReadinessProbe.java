@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLContext;
@@ -21,10 +22,10 @@ final class ReadinessProbe {
     private static final Pattern UNHEALTHY =
             Pattern.compile("(?im)^" + ApiServer.UNHEALTHY_SERVERS + ": (\\d{1,3})");
 
-    private final SSLContext tls;
+    private final Supplier<SSLContext> tls;
     private final Duration limit;
 
-    ReadinessProbe(SSLContext tls, Duration limit) {
+    ReadinessProbe(Supplier<SSLContext> tls, Duration limit) {
         this.tls = tls;
         this.limit = limit;
     }
@@ -48,7 +49,8 @@ final class ReadinessProbe {
             plain.setSoTimeout(limitMillis);
             try (var socket =
                     (SSLSocket)
-                            tls.getSocketFactory()
+                            tls.get()
+                                    .getSocketFactory()
                                     .createSocket(plain, address.host(), address.port(), true)) {
                 var parameters = socket.getSSLParameters();
                 parameters.setEndpointIdentificationAlgorithm("HTTPS");

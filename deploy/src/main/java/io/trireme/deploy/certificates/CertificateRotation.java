@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Renews a server's certificates when they are due, and loads files that have changed. */
 public final class CertificateRotation implements AutoCloseable {
@@ -32,6 +33,8 @@ public final class CertificateRotation implements AutoCloseable {
 
     private final ServerConfig config;
     private final InstantSource clock;
+    private final LoadedKeys keys;
+    private final ReentrantLock reloading = new ReentrantLock();
     private final CertificateExpiry expiry = new CertificateExpiry();
     private final List<LoadedCertificate> loaded = new ArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -40,7 +43,8 @@ public final class CertificateRotation implements AutoCloseable {
 
     private volatile boolean renewable;
 
-    private CertificateRotation(ServerConfig config, InstantSource clock) {
+    private CertificateRotation(ServerConfig config, InstantSource clock) throws IOException {
+        this.keys = new LoadedKeys(config.pkiDir(), clock);
         this.config = config;
         this.clock = clock;
     }
@@ -50,11 +54,8 @@ public final class CertificateRotation implements AutoCloseable {
             throws IOException {
         var rotation = new CertificateRotation(config, clock);
         for (var files : config.certificates()) {
-            // The API server's authenticators and the ConfigMaps that publish these CAs read them
-            // once.
-            boolean reloadsCas =
-                    !List.of(config.clientCa(), config.frontProxyCa()).contains(files.authority());
-            rotation.loaded.add(LoadedCertificate.read(files, reloadsCas, rotation.expiry));
+
+            rotation.loaded.add(LoadedCertificate.read(files, rotation.expiry));
         }
         return rotation;
     }
@@ -86,6 +87,10 @@ public final class CertificateRotation implements AutoCloseable {
     /** Registers the user of a certificate, before {@link #start}. */
     public void onChange(Path certificate, LoadedCertificate.Listener listener) {
         loaded.stream().filter(one -> one.isOf(certificate)).forEach(one -> one.listen(listener));
+    }
+
+    public LoadedKeys keys() {
+        return keys;
     }
 
     public MetricSource metrics() {
@@ -120,9 +125,17 @@ public final class CertificateRotation implements AutoCloseable {
         thread.start();
     }
 
-    /** Loads the files that have changed. */
-    void reload() {
-        loaded.forEach(one -> one.reload(clock.instant()));
+    /** Loads the files that have changed. Returns why one of them is not in use, if any is not. */
+    public Optional<String> reload() {
+        reloading.lock();
+        try {
+            var rejections = new ArrayList<String>();
+            loaded.forEach(one -> rejections.add(one.reload(clock.instant())));
+            rejections.addAll(keys.reload());
+            return rejections.stream().filter(reason -> !reason.isEmpty()).findFirst();
+        } finally {
+            reloading.unlock();
+        }
     }
 
     private void run() {

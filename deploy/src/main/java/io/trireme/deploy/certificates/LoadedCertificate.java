@@ -15,7 +15,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One certificate in use, and the files from which it is reloaded. Used by one thread. */
+/**
+ * One certificate in use, and the files from which it is reloaded. Used by one thread at a time.
+ */
 public final class LoadedCertificate {
     private static final Logger log = LoggerFactory.getLogger(LoadedCertificate.class);
 
@@ -27,33 +29,25 @@ public final class LoadedCertificate {
     }
 
     private final ServerConfig.Shown files;
-    private final boolean reloadsCas;
+
     private final CertificateExpiry expiry;
     private final List<Listener> listeners = new ArrayList<>();
     private Credential inUse;
-
-    /** The files' content at the last successful reload. Its CAs may not be in use. */
-    private Credential accepted;
 
     /** The reason that was logged last, so that each is logged once. */
     private String rejection = "";
 
     private LoadedCertificate(
-            ServerConfig.Shown files,
-            boolean reloadsCas,
-            CertificateExpiry expiry,
-            Credential first) {
+            ServerConfig.Shown files, CertificateExpiry expiry, Credential first) {
         this.files = files;
-        this.reloadsCas = reloadsCas;
+
         this.expiry = expiry;
         this.inUse = first;
-        this.accepted = first;
     }
 
-    static LoadedCertificate read(
-            ServerConfig.Shown files, boolean reloadsCas, CertificateExpiry expiry)
+    static LoadedCertificate read(ServerConfig.Shown files, CertificateExpiry expiry)
             throws IOException {
-        var loaded = new LoadedCertificate(files, reloadsCas, expiry, Credential.read(files));
+        var loaded = new LoadedCertificate(files, expiry, Credential.read(files));
         loaded.publishExpiry();
         return loaded;
     }
@@ -66,10 +60,11 @@ public final class LoadedCertificate {
         listeners.add(listener);
     }
 
-    void reload(Instant now) {
+    /** Returns why changed files are not in use; empty if they are. */
+    String reload(Instant now) {
         try {
             var found = Credential.read(files);
-            if (!found.equals(accepted)) {
+            if (!found.equals(inUse)) {
                 accept(found, now);
             }
             rejection = "";
@@ -84,28 +79,20 @@ public final class LoadedCertificate {
                                 "changed certificate files rejected; the previous certificate stays in use");
             }
         }
+        return rejection;
     }
 
-    private void accept(Credential found, Instant now) throws IOException {
-        var next = reloadsCas ? found : new Credential(found.chain(), found.key(), inUse.cas());
-        if (!next.equals(inUse)) {
-            next.requireReplaces(inUse, now);
-            for (Listener listener : listeners) {
-                listener.use(next.chain(), next.key(), next.cas());
-            }
-            inUse = next;
-            publishExpiry();
-            log.atInfo()
-                    .addKeyValue("file", files.certificate())
-                    .addKeyValue("expires", next.chain().getFirst().getNotAfter().toInstant())
-                    .log("certificate reloaded");
+    private void accept(Credential next, Instant now) throws IOException {
+        next.requireReplaces(inUse, now);
+        for (Listener listener : listeners) {
+            listener.use(next.chain(), next.key(), next.cas());
         }
-        if (!found.cas().equals(inUse.cas())) {
-            log.atWarn()
-                    .addKeyValue("file", files.authority())
-                    .log("CA bundle changed; restart the server to use it");
-        }
-        accepted = found;
+        inUse = next;
+        publishExpiry();
+        log.atInfo()
+                .addKeyValue("file", files.certificate())
+                .addKeyValue("expires", next.chain().getFirst().getNotAfter().toInstant())
+                .log("certificate reloaded");
     }
 
     private void publishExpiry() {

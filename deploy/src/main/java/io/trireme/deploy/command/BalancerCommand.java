@@ -2,6 +2,7 @@ package io.trireme.deploy.command;
 
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.balancer.Balancer;
+import io.trireme.deploy.certificates.Reloaded;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 
@@ -52,7 +53,7 @@ public final class BalancerCommand implements Callable<Integer> {
                 Balancer.open(
                         address(bind),
                         backends.stream().map(BalancerCommand::address).toList(),
-                        trusting(ca),
+                        Reloaded.read(List.of(ca), () -> trusting(ca))::refresh,
                         PROBE_INTERVAL);
         log.atInfo()
                 .addKeyValue("bind", bind)

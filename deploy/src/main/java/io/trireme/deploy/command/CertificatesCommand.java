@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.pki.CaBundle;
 import io.trireme.deploy.pki.CertificateRenewal;
 import io.trireme.deploy.pki.Issued;
 
@@ -18,10 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Shows and renews the certificates in a server's pki-dir. Works on files and calls no server. */
+/** Shows and renews the certificates in a server's pki-dir. Only the rotation calls a server. */
 @Command(
         name = "certificates",
-        description = "Shows and renews the certificates of this machine's servers.",
+        description =
+                "Shows and renews the certificates of this machine's servers, and rotates the CAs.",
+        subcommands = RotateCaCommand.class,
         mixinStandardHelpOptions = true)
 public final class CertificatesCommand implements Runnable {
     @Spec private CommandSpec spec;
@@ -41,6 +44,10 @@ public final class CertificatesCommand implements Runnable {
                     certificate.expires().toString(),
                     renewal);
         }
+    }
+
+    RunningCluster cluster() {
+        return cluster;
     }
 
     @Override
@@ -64,9 +71,24 @@ public final class CertificatesCommand implements Runnable {
                             Issued.read(renewal.files().certificate()),
                             mode(renewal.findObstacle())));
         }
+        boolean awaitsFinish = CaBundle.awaitsFinish(cluster.serversHere().getFirst().pkiDir());
+        if (output.isJson()) {
+            output.print(spec.commandLine().getOut(), new Status(rows, awaitsFinish));
+            return 0;
+        }
         print(rows, output);
+        if (awaitsFinish) {
+            spec.commandLine()
+                    .getOut()
+                    .println(
+                            "A CA rotation has not been finished, so the old CAs are still trusted; run `%s`."
+                                    .formatted(cluster.hint("certificates rotate-ca --finish")));
+            spec.commandLine().getOut().flush();
+        }
         return 0;
     }
+
+    private record Status(List<Row> certificates, boolean rotationAwaitsFinish) {}
 
     @Command(
             name = "renew",

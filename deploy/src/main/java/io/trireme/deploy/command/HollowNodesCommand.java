@@ -4,6 +4,8 @@ import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.client.ApiClient;
 import io.trireme.client.tls.TlsContexts;
+import io.trireme.deploy.certificates.Reloaded;
+import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.pki.CertificateCheck;
 import io.trireme.node.hollow.HollowNode;
 import io.trireme.node.hollow.HollowNodeConfig;
@@ -22,6 +24,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +39,7 @@ import javax.net.ssl.SSLContext;
         mixinStandardHelpOptions = true)
 public final class HollowNodesCommand implements Callable<Integer> {
     private static final Logger log = LoggerFactory.getLogger(HollowNodesCommand.class);
+    private static final Duration RELOAD_PAUSE = Duration.ofSeconds(1);
 
     @Option(
             names = "--server",
@@ -71,9 +75,20 @@ public final class HollowNodesCommand implements Callable<Integer> {
         var metrics = new MetricRegistry();
         Deque<AutoCloseable> opened = new ArrayDeque<>();
         var spread = ServerSpread.awaitReady(servers, tls(names.getFirst()));
+        var transports = new ArrayList<ReconnectingTransport>();
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i);
-            var transport = spread.connect(i, tls(name));
+            int index = i;
+            var files =
+                    List.of(
+                            pki.resolve("ca.crt"),
+                            pki.resolve("node-" + name + ".crt"),
+                            pki.resolve("node-" + name + ".key"));
+            var transport =
+                    new ReconnectingTransport(
+                            Reloaded.read(files, () -> tls(name)),
+                            tls -> spread.connect(index, tls));
+            transports.add(transport);
             opened.push(transport);
             opened.push(
                     HollowNode.open(
@@ -87,6 +102,21 @@ public final class HollowNodesCommand implements Callable<Integer> {
                             new SecureRandom(),
                             metrics));
         }
+        var reloading =
+                new RetryLoop(
+                        "certificate-reload",
+                        "cannot reload the nodes' certificates",
+                        RELOAD_PAUSE,
+                        () -> {
+                            for (ReconnectingTransport transport : transports) {
+                                transport.refresh();
+                            }
+                            // Thousands of nodes are for measurements, which the reading must not
+                            // disturb.
+                            return RELOAD_PAUSE.plusMillis(10L * transports.size());
+                        });
+        opened.push(reloading);
+        reloading.start();
         log.atInfo().addKeyValue("nodes", names).log("hollow nodes started");
         Foreground.run(
                 () -> {

@@ -42,6 +42,11 @@ final class OperationOptions {
         void run() throws IOException, InterruptedException;
     }
 
+    /** Whether a successful {@link #run} has seen the operation end. */
+    boolean waitsForEnd() {
+        return !dryRun && !noWait;
+    }
+
     /** Prints the plan, asks, starts the operation and waits for it. Returns the exit code. */
     int run(RunningCluster cluster, String kind, Map<String, String> parameters)
             throws IOException, InterruptedException {

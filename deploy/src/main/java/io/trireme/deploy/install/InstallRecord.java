@@ -50,6 +50,13 @@ record InstallRecord(String command, String options, String caHash) {
         return false;
     }
 
+    /** This record with the CA hash that the machine has joined with, if it has joined. */
+    InstallRecord withInstalledHash(MachineFiles files) throws IOException {
+        return Files.exists(files.installRecord())
+                ? new InstallRecord(command, options, read(files.installRecord()).caHash)
+                : this;
+    }
+
     private static InstallRecord read(Path file) throws IOException {
         try {
             return JSON.readValue(Files.readAllBytes(file), InstallRecord.class);

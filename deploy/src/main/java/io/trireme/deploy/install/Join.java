@@ -52,7 +52,7 @@ public final class Join {
             throw new ConfigException(
                     "this is a worker's token, which cannot join a server; add --agent-only, or get another with `trireme token create --server`");
         }
-        var record = new InstallRecord("join", spec.options(), token.caHash().toString());
+        InstallRecord record = installRecord();
         boolean resuming = !record.isNew(machine.files());
         boolean configured = resuming && isConfigured();
         if (configured && !spec.server()) {
@@ -75,6 +75,17 @@ public final class Join {
                             return true;
                         },
                         this::undo);
+    }
+
+    /** After a CA rotation, a token of the same cluster has another hash than the first one. */
+    private InstallRecord installRecord() throws IOException {
+        var record = new InstallRecord("join", spec.options(), token.caHash().toString());
+        var installed = record.withInstalledHash(machine.files());
+        var agent = new AgentAccess(machine.files().agentData(), spec.name());
+        return !installed.equals(record)
+                        && agent.isOwnCluster(JoinClient.url(through), token.caHash())
+                ? installed
+                : record;
     }
 
     /** Such a machine needs no valid token to start again. */

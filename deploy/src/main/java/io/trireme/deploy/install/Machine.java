@@ -5,7 +5,6 @@ import com.sun.security.auth.module.UnixSystem;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.trireme.api.names.IpRange;
-import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiClientException;
 import io.trireme.client.ObjectKey;
@@ -287,7 +286,9 @@ public final class Machine implements AutoCloseable {
         try {
             awaitNode(agent, access);
         } catch (ApiClientException e) {
-            if (!NodeClaim.isRevocation(e.status())) {
+            // The certificate of a dropped CA gets 401, or 403 if the client does not even offer
+            // it.
+            if (e.code() != 401 && !e.isForbidden()) {
                 throw e;
             }
             rejoin(agent, access);
@@ -330,11 +331,11 @@ public final class Machine implements AutoCloseable {
      */
     private void rejoin(AgentConfig agent, AgentAccess access)
             throws IOException, InterruptedException {
-        report("The node's certificate was revoked; joining again.");
+        report("The node's certificate was revoked, or its CA was dropped; joining again.");
         services.remove(Service.AGENT);
         try (var node = new JoinClient(serversOf(agent), access.findTls().orElseThrow())) {
             // The agent may just have used the token by itself.
-            if (node.isRevoked()) {
+            if (node.isRejected()) {
                 access.deleteClientCertificate();
             }
         } finally {
@@ -362,7 +363,7 @@ public final class Machine implements AutoCloseable {
     private static void requireNode(JoinClient node, AgentConfig agent, AgentAccess access)
             throws IOException, InterruptedException {
         if (!agent.runs(AgentConfig.Part.KUBELET)) {
-            // Any request fails if the certificate is revoked.
+            node.requireAuthenticated();
             node.requireReady();
             return;
         }

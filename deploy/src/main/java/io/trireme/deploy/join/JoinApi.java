@@ -15,13 +15,13 @@ public final class JoinApi {
     static final String CHECK = PREFIX + "check";
 
     /** {@link Machine} to {@link ServerSetup}, with a server token. */
-    static final String SETUP = PREFIX + "setup";
+    public static final String SETUP = PREFIX + "setup";
 
     /** With a node's certificate: deletes its own Node. */
     static final String DELETE_NODE = PREFIX + "delete-node";
 
     // These three take a Member, with the administrator's certificate.
-    static final String ADD = PREFIX + "add";
+    public static final String ADD = PREFIX + "add";
     static final String PROMOTE = PREFIX + "promote";
     static final String REMOVE = PREFIX + "remove";
 

@@ -112,6 +112,24 @@ public final class JoinClient implements AutoCloseable {
         }
     }
 
+    /** Whether the cluster does not accept this client's certificate, for whatever reason. */
+    public boolean isRejected() throws InterruptedException {
+        try {
+            requireAuthenticated();
+            return false;
+        } catch (ApiClientException e) {
+            if (e.code() != 401 && !e.isForbidden()) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
+    /** Sends a request that every user may make, except the anonymous one. */
+    public void requireAuthenticated() throws InterruptedException {
+        send(ApiCall.get("/api"));
+    }
+
     public void requireReady() throws InterruptedException {
         send(ApiCall.get("/readyz"));
     }

@@ -9,6 +9,7 @@ import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -16,7 +17,9 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.cert.CertIOException;
+import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
@@ -34,6 +37,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
@@ -47,6 +51,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A certificate authority in two files, {@code NAME.crt} and {@code NAME.key}. Certificates are
@@ -67,9 +72,18 @@ public final class CertificateAuthority {
     private final X509Certificate certificate;
     private final PrivateKey key;
 
-    private CertificateAuthority(X509Certificate certificate, PrivateKey key) {
+    /**
+     * The certificate with which the previous CA vouches for this one, if a rotation created it. It
+     * follows the key in the key's file, and follows each certificate that this CA issues to a
+     * file.
+     */
+    private final List<X509Certificate> crossCertificate;
+
+    private CertificateAuthority(
+            X509Certificate certificate, PrivateKey key, List<X509Certificate> crossCertificate) {
         this.certificate = certificate;
         this.key = key;
+        this.crossCertificate = crossCertificate;
     }
 
     /**
@@ -121,11 +135,17 @@ public final class CertificateAuthority {
 
     static CertificateAuthority open(Path certificateFile, Path keyFile, Instant now)
             throws IOException {
-        var certificate = PemFiles.readCertificate(certificateFile);
+        var bundle = PemFiles.readCertificates(certificateFile);
         var key = PemFiles.readPrivateKey(keyFile);
-        if (!PemFiles.belongTogether(certificate, key)) {
-            throw new ConfigException(keyFile + " is not the key of " + certificateFile);
-        }
+        // Not necessarily the first: a rotation cannot replace both files at once.
+        var certificate =
+                bundle.stream()
+                        .filter(one -> PemFiles.belongTogether(one, key))
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new ConfigException(
+                                                keyFile + " is not the key of " + certificateFile));
         if (!certificate.getNotAfter().toInstant().isAfter(now)) {
             throw new ConfigException(
                     "the CA "
@@ -134,7 +154,74 @@ public final class CertificateAuthority {
                             + certificate.getNotAfter().toInstant()
                             + " only; create a new one in another directory");
         }
-        return new CertificateAuthority(certificate, key);
+        return new CertificateAuthority(
+                certificate, key, readCrossCertificate(keyFile, certificate));
+    }
+
+    private static List<X509Certificate> readCrossCertificate(Path keyFile, X509Certificate own)
+            throws IOException {
+        if (!PemFiles.readText(keyFile).contains("-----BEGIN CERTIFICATE-----")) {
+            return List.of();
+        }
+        return PemFiles.readCertificates(keyFile).stream()
+                .filter(one -> one.getPublicKey().equals(own.getPublicKey()) && !one.equals(own))
+                .limit(1)
+                .toList();
+    }
+
+    /** Creates the CA that replaces this one, and cross-signs it. */
+    CertificateAuthority successor(String commonName, Instant now) throws IOException {
+        var next = create(commonName, now);
+        var own = new X509CertificateHolder(encoded(next.certificate));
+        var builder =
+                new X509v3CertificateBuilder(
+                        name(),
+                        newSerial(),
+                        own.getNotBefore(),
+                        own.getNotAfter(),
+                        own.getSubject(),
+                        own.getSubjectPublicKeyInfo());
+        for (var id : own.getExtensions().getExtensionOIDs()) {
+            builder.addExtension(own.getExtension(id));
+        }
+        identify(builder);
+        return new CertificateAuthority(next.certificate, next.key, List.of(signed(builder)));
+    }
+
+    X500Name name() {
+        return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
+    }
+
+    /**
+     * Names this CA's key in a certificate. A serial number would rule out the cross certificate.
+     */
+    void identify(X509v3CertificateBuilder builder) throws IOException {
+        var id =
+                SubjectKeyIdentifier.fromExtensions(
+                        new X509CertificateHolder(encoded(certificate)).getExtensions());
+        if (id != null) {
+            builder.addExtension(
+                    Extension.authorityKeyIdentifier,
+                    false,
+                    new AuthorityKeyIdentifier(id.getKeyIdentifier()));
+        }
+    }
+
+    static byte[] encoded(X509Certificate certificate) throws IOException {
+        try {
+            return certificate.getEncoded();
+        } catch (CertificateEncodingException e) {
+            throw new IOException("cannot encode a certificate that was decoded", e);
+        }
+    }
+
+    List<X509Certificate> crossCertificate() {
+        return crossCertificate;
+    }
+
+    /** The text of the key's file. */
+    String keyText() {
+        return PemFiles.privateKey(key) + PemFiles.certificates(crossCertificate);
     }
 
     /**
@@ -202,7 +289,10 @@ public final class CertificateAuthority {
                                             List.copyOf(namesFor(files, subject, keepNames)),
                                             subject.server(),
                                             subject.client());
-                            return List.of(sign(named, pair, now));
+                            return Stream.concat(
+                                            Stream.of(sign(named, pair, now)),
+                                            crossCertificate.stream())
+                                    .toList();
                         });
         return Issued.of(files.certificate(), action, issued);
     }
@@ -277,23 +367,22 @@ public final class CertificateAuthority {
                     Extension.subjectKeyIdentifier,
                     false,
                     extensions.createSubjectKeyIdentifier(pair.getPublic()));
-            return new CertificateAuthority(signed(builder, pair.getPrivate()), pair.getPrivate());
+            return new CertificateAuthority(
+                    signed(builder, pair.getPrivate()), pair.getPrivate(), List.of());
         } catch (GeneralSecurityException | CertIOException | OperatorCreationException e) {
             throw new IllegalStateException("cannot create the CA " + commonName, e);
         }
     }
 
-    private X509Certificate sign(Subject subject, KeyPair pair, Instant now) {
+    private X509Certificate sign(Subject subject, KeyPair pair, Instant now) throws IOException {
         try {
-            var extensions = new JcaX509ExtensionUtils();
-            var issuer = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
             Duration backdate =
                     subject.organizations().contains("system:nodes")
                             ? NodeClaim.BACKDATE
                             : CLOCK_SKEW_MAX;
             var builder =
                     newBuilder(
-                            issuer,
+                            name(),
                             nameOf(subject),
                             pair,
                             now.minus(backdate),
@@ -301,10 +390,7 @@ public final class CertificateAuthority {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
             builder.addExtension(Extension.extendedKeyUsage, false, purposesOf(subject));
-            builder.addExtension(
-                    Extension.authorityKeyIdentifier,
-                    false,
-                    extensions.createAuthorityKeyIdentifier(certificate));
+            identify(builder);
             if (!subject.addresses().isEmpty()) {
                 builder.addExtension(
                         Extension.subjectAlternativeName, false, alternativeNames(subject));

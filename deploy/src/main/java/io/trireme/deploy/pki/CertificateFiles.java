@@ -13,7 +13,6 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Collectors;
 
 /**
  * A certificate's file and its key's. Two files cannot be replaced atomically, so the certificate
@@ -51,10 +50,7 @@ public record CertificateFiles(Path certificate, Path key) {
         try (var _ = lock()) {
             finish();
             List<X509Certificate> chain = signer.sign();
-            PemFiles.write(
-                    staged(),
-                    chain.stream().map(PemFiles::certificate).collect(Collectors.joining()),
-                    false);
+            PemFiles.write(staged(), PemFiles.certificates(chain), false);
             PemFiles.write(key, PemFiles.privateKey(newKey), true);
             Durable.replace(staged(), certificate);
             return chain.getFirst();

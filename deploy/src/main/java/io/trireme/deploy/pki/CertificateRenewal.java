@@ -1,5 +1,6 @@
 package io.trireme.deploy.pki;
 
+import io.trireme.api.nodeclaim.NodeClaim;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 
@@ -14,7 +15,6 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.KeyPair;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,11 +34,7 @@ public record CertificateRenewal(CertificateFiles ca, CertificateFiles files) {
     private static final int LIFETIME_PARTS = 3;
 
     private static final List<ASN1ObjectIdentifier> KEPT_EXTENSIONS =
-            List.of(
-                    Extension.basicConstraints,
-                    Extension.keyUsage,
-                    Extension.extendedKeyUsage,
-                    Extension.authorityKeyIdentifier);
+            List.of(Extension.basicConstraints, Extension.keyUsage, Extension.extendedKeyUsage);
 
     /** The certificates of a server and the operator's, as far as they exist in its pki-dir. */
     public static List<CertificateRenewal> of(ServerConfig config) {
@@ -95,6 +91,11 @@ public record CertificateRenewal(CertificateFiles ca, CertificateFiles files) {
             throw new ConfigException(
                     "cannot renew " + files.certificate() + ": " + obstacle.get());
         }
+        return reissue(addresses, now);
+    }
+
+    /** Replaces certificate and key with ones from the CA that signs now, whichever signed them. */
+    Issued reissue(List<String> addresses, Instant now) throws IOException {
         var issuer = CertificateAuthority.open(ca.certificate(), ca.key(), now);
         if (now.isBefore(issuer.certificate().getNotBefore().toInstant())) {
             throw new ConfigException(
@@ -115,31 +116,40 @@ public record CertificateRenewal(CertificateFiles ca, CertificateFiles files) {
                 files.replace(
                         pair.getPrivate(),
                         () -> {
-                            var chain =
-                                    new ArrayList<>(PemFiles.readCertificates(files.certificate()));
-                            chain.set(
-                                    0,
+                            var old = PemFiles.readCertificates(files.certificate());
+                            var chain = new ArrayList<X509Certificate>();
+                            chain.add(
                                     issuer.signed(
-                                            successor(chain.getFirst(), pair, addresses, now)));
+                                            successor(
+                                                    old.getFirst(), issuer, pair, addresses, now)));
+                            chain.addAll(
+                                    CertificateCheck.isSignedBy(
+                                                    old.getFirst(), issuer.certificate())
+                                            ? old.subList(1, old.size())
+                                            : issuer.crossCertificate());
                             return chain;
                         });
         return Issued.of(files.certificate(), Issued.Action.RENEWED, renewed);
     }
 
     private static X509v3CertificateBuilder successor(
-            X509Certificate certificate, KeyPair pair, List<String> addresses, Instant now)
+            X509Certificate certificate,
+            CertificateAuthority issuer,
+            KeyPair pair,
+            List<String> addresses,
+            Instant now)
             throws IOException {
-        X509CertificateHolder old;
-        try {
-            old = new X509CertificateHolder(certificate.getEncoded());
-        } catch (CertificateException e) {
-            throw new IOException("cannot encode a certificate that was decoded", e);
-        }
+        var old = new X509CertificateHolder(CertificateAuthority.encoded(certificate));
+        boolean node = certificate.getSubjectX500Principal().getName().contains("O=system:nodes");
         var builder =
                 new X509v3CertificateBuilder(
-                        old.getIssuer(),
+                        issuer.name(),
                         CertificateAuthority.newSerial(),
-                        Date.from(now.minus(CertificateAuthority.CLOCK_SKEW_MAX)),
+                        Date.from(
+                                now.minus(
+                                        node
+                                                ? NodeClaim.BACKDATE
+                                                : CertificateAuthority.CLOCK_SKEW_MAX)),
                         Date.from(now.plus(CertificateAuthority.CERTIFICATE_LIFETIME)),
                         old.getSubject(),
                         SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded()));
@@ -148,6 +158,7 @@ public record CertificateRenewal(CertificateFiles ca, CertificateFiles files) {
                 builder.addExtension(old.getExtension(id));
             }
         }
+        issuer.identify(builder);
         var names = new LinkedHashSet<GeneralName>();
         var oldNames =
                 GeneralNames.fromExtensions(old.getExtensions(), Extension.subjectAlternativeName);

@@ -33,7 +33,7 @@ public record Credential(List<X509Certificate> chain, PrivateKey key, List<X509C
     }
 
     /** A bundle that is still being copied may begin with a whole certificate. */
-    private static List<X509Certificate> readComplete(Path file) throws IOException {
+    static List<X509Certificate> readComplete(Path file) throws IOException {
         if (UNFINISHED_BLOCK.matcher(PemFiles.readText(file)).find()) {
             throw new ConfigException(file + " ends in the middle of a certificate");
         }

@@ -151,7 +151,7 @@ public record ImportedPki(Path directory, boolean k3s) {
         return keys;
     }
 
-    private static PublicKey publicKeyOf(PrivateKey key) throws IOException {
+    static PublicKey publicKeyOf(PrivateKey key) throws IOException {
         AsymmetricKeyParameter derived =
                 switch (PrivateKeyFactory.createKey(key.getEncoded())) {
                     case RSAPrivateCrtKeyParameters rsa ->

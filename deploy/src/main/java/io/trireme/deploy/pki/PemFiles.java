@@ -21,6 +21,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Certificates and keys as PEM files. */
 final class PemFiles {
@@ -32,6 +33,10 @@ final class PemFiles {
         } catch (CertificateException e) {
             throw new IllegalStateException("cannot encode a newly issued certificate", e);
         }
+    }
+
+    static String certificates(List<X509Certificate> certificates) {
+        return certificates.stream().map(PemFiles::certificate).collect(Collectors.joining());
     }
 
     static String privateKey(PrivateKey key) {

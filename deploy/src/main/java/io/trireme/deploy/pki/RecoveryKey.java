@@ -32,7 +32,7 @@ public final class RecoveryKey {
 
     private final SecretKeySpec key;
 
-    private RecoveryKey(byte[] key) {
+    RecoveryKey(byte[] key) {
         this.key = new SecretKeySpec(key, "AES");
     }
 

@@ -16,7 +16,6 @@ import org.bouncycastle.asn1.x509.Extensions;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
-import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.pkcs.PKCS10CertificationRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +23,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
@@ -113,10 +111,10 @@ public final class RequestSigner implements CertificateSigner {
     public String sign(byte[] request, CertificateTerms terms) {
         try {
             var asked = new PKCS10CertificationRequest(CertificateRequest.parse(request).der());
-            var issuer = authority.certificate();
+
             var builder =
                     new X509v3CertificateBuilder(
-                            X500Name.getInstance(issuer.getSubjectX500Principal().getEncoded()),
+                            authority.name(),
                             CertificateAuthority.newSerial(),
                             Date.from(terms.notBefore()),
                             Date.from(terms.notAfter()),
@@ -131,17 +129,14 @@ public final class RequestSigner implements CertificateSigner {
                 builder.addExtension(Extension.extendedKeyUsage, false, purposes.get());
             }
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
-            builder.addExtension(
-                    Extension.authorityKeyIdentifier,
-                    false,
-                    new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(issuer));
+            authority.identify(builder);
             var names = alternativeNames(asked);
             if (names.length > 0) {
                 builder.addExtension(
                         Extension.subjectAlternativeName, false, new GeneralNames(names));
             }
             return PemFiles.certificate(authority.signed(builder));
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException e) {
             throw new IllegalArgumentException("not a certificate signing request", e);
         }
     }

@@ -66,7 +66,8 @@ public final class Roles implements OwnHealth.Components, AutoCloseable {
             ClusterKeys keys = controllers.cluster().keys();
             return new ClusterKeys(
                     keys.certificates().map(signer -> new SignerWithMembers(signer, members::all)),
-                    keys.tokens());
+                    keys.tokens(),
+                    keys.cas());
         }
 
         private ElectionConfig election(RolePreference preference, String lease) {

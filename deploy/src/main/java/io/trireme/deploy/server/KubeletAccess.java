@@ -46,9 +46,10 @@ final class KubeletAccess {
             throws IOException {
         var identity =
                 identity("kubelets", config.kubeletCertificate(), config.kubeletKey(), rotation);
-        var authorities = Pem.certificates(Files.readAllBytes(config.clientCa()));
+
         return KubeletConfig.of(
-                        UpstreamTls.verifying(authorities, identity),
+                        UpstreamTls.verifyingByCurrent(
+                                () -> rotation.keys().bundle().cas(), identity),
                         UpstreamTls.insecure(identity))
                 .withAddressTypes(config.outgoing().kubeletAddressTypes());
     }

@@ -13,6 +13,7 @@ import io.trireme.deploy.operations.OperationKind;
 import io.trireme.deploy.operations.OperationLoops;
 import io.trireme.deploy.operations.OperationRoutes;
 import io.trireme.deploy.operations.Operations;
+import io.trireme.deploy.rotation.CaRotation;
 import io.trireme.deploy.status.ClusterMonitor;
 import io.trireme.store.ratis.RatisStore;
 
@@ -34,6 +35,7 @@ final class OperationWiring {
 
     private final Parts parts;
     private final Operations operations;
+    private final CaRotation rotation;
     private final List<OperationLoops.Observer> observers = new ArrayList<>();
     private final List<UnaryOperator<ApiHandler>> routes = new ArrayList<>();
 
@@ -59,11 +61,31 @@ final class OperationWiring {
                         parts.resources().reader(),
                         parts.monitor()::findStopObstacle);
         var kinds = new ArrayList<OperationKind>();
+        rotation =
+                new CaRotation(
+                        new CaRotation.Parts(
+                                parts.config(),
+                                parts.store(),
+                                parts.certificates(),
+                                parts.resources().reader(),
+                                parts.admin(),
+                                parts.clock()));
+        kinds.add(rotation);
+        observers.add(rotation);
+        routes.add(rotation::before);
+        parts.monitor().extendDocuments(rotation::describe);
+        parts.resources()
+                .tokens()
+                .ifPresent(tokens -> tokens.observeOldKeys(rotation::sawOldToken));
         operations =
                 new Operations(
                         parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
         routes.add(new OperationRoutes(operations)::before);
         parts.monitor().extendDocuments(this::describe);
+    }
+
+    CaRotation rotation() {
+        return rotation;
     }
 
     private void describe(ObjectNode cluster) {

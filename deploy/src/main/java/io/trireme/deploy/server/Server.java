@@ -3,7 +3,6 @@ package io.trireme.deploy.server;
 import io.trireme.api.TriremeRelease;
 import io.trireme.api.kinds.catalog.BuiltInKinds;
 import io.trireme.api.schema.SchemaCatalog;
-import io.trireme.api.text.TextFiles;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.Readiness;
 import io.trireme.apiserver.User;
@@ -21,12 +20,12 @@ import io.trireme.apiserver.tokens.TokenIssuer;
 import io.trireme.client.ApiClient;
 import io.trireme.controllers.ClusterKeys;
 import io.trireme.controllers.ControllerManagerConfig;
-import io.trireme.controllers.certificates.CertificateSigner;
 import io.trireme.deploy.address.Membership;
 import io.trireme.deploy.archive.Archive;
 import io.trireme.deploy.archive.ArchiveRoutes;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.certificates.CertificateRotation;
+import io.trireme.deploy.certificates.LoadedKeys;
 import io.trireme.deploy.config.AdvertisedAddress;
 import io.trireme.deploy.config.DefaultRoute;
 import io.trireme.deploy.config.EtcdDoor;
@@ -43,7 +42,6 @@ import io.trireme.deploy.loopback.LoopbackTransport;
 import io.trireme.deploy.monitoring.MonitoringRoutes;
 import io.trireme.deploy.monitoring.ResourceMetrics;
 import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.pki.RequestSigner;
 import io.trireme.deploy.roles.Roles;
 import io.trireme.deploy.roles.Succession;
 import io.trireme.deploy.scheduling.BuiltInScheduler;
@@ -74,7 +72,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,8 +115,9 @@ public final class Server implements AutoCloseable {
         var issuer = TokenSigning.of(config);
         PeerMarker.requireData(config);
         var certificates = CertificateRotation.open(config, clock);
+        certificates.keys().follow(issuer.keys());
         var registryConfig = registryConfig(config, certificates).withTokens(issuer);
-        var controllerConfig = controllerConfig(config, issuer, clock);
+        var controllerConfig = controllerConfig(config, issuer, certificates.keys());
         var scheduler = BuiltInScheduler.of(config.scheduler());
         var metrics = new SummingRegistry();
         var definitions = BuiltInKinds.definitions();
@@ -262,7 +260,8 @@ public final class Server implements AutoCloseable {
                                         sources,
                                         clock,
                                         random),
-                                new ConsolePage()::find));
+                                operations.rotation().beforeFiles(new ConsolePage()::find)));
+        api.observeCertificates(operations.rotation()::sawCertificate);
         system.complete(client(api, "system:serviceaccount:kube-system:node-controller"));
         admin.complete(new ApiClient(new LoopbackTransport(api.handler(), OperationWiring.USER)));
         log.atInfo()
@@ -326,18 +325,15 @@ public final class Server implements AutoCloseable {
 
     /** The controller manager's configuration, except for its leader election. */
     private static ControllerManagerConfig controllerConfig(
-            ServerConfig config, TokenIssuer issuer, InstantSource clock) throws IOException {
-        Optional<CertificateSigner> certificates =
-                RequestSigner.find(config.pkiDir(), clock.instant()).map(signer -> signer);
+            ServerConfig config, TokenIssuer issuer, LoadedKeys keys) {
         return config.controllers()
-                .applyTo(
-                        ControllerManagerConfig.of(
-                                config.name(),
-                                TextFiles.decode(Files.readAllBytes(config.clientCa()))))
+                .applyTo(ControllerManagerConfig.of(config.name(), keys.bundle().pem()))
                 .withNetwork(config.network())
                 .withKeys(
                         new ClusterKeys(
-                                certificates, Optional.of(TokenSigning.forSecrets(issuer))));
+                                keys.findSigner(),
+                                Optional.of(TokenSigning.forSecrets(issuer)),
+                                Optional.of(() -> keys.bundle().pem())));
     }
 
     private static ApiClient client(ApiServer api, String user) {

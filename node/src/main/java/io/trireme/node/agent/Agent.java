@@ -82,6 +82,7 @@ public final class Agent implements AutoCloseable {
     private final List<HealthTracker> networkParts = new ArrayList<>();
     private final List<Consumer<Set<String>>> suspectListeners = new ArrayList<>();
     private Optional<ClusterDns> dnsServer = Optional.empty();
+    private final List<CertificateRotation> certificates = new ArrayList<>();
     private DataDirectory directory;
     private ClusterConnection cluster;
     private NodeContext node;
@@ -154,6 +155,7 @@ public final class Agent implements AutoCloseable {
                         clock,
                         random,
                         metrics);
+        certificates.add(cluster.rotation());
     }
 
     private void startParts() throws IOException, InterruptedException {
@@ -201,6 +203,7 @@ public final class Agent implements AutoCloseable {
             startKubelet(clusterDns, PodRangeGate.open(gate, ipam, node));
         }
         offline.follow(node.informers(), kubeletPods);
+        add(TrustFollower.start(node, cluster.trust(), certificates, kubeletPods.isPresent()));
         log.atInfo()
                 .addKeyValue("node", config.nodeName())
                 .addKeyValue("address", config.nodeAddress().getHostAddress())
@@ -263,7 +266,7 @@ public final class Agent implements AutoCloseable {
                         () ->
                                 config.runs(AgentConfig.Part.NETWORK)
                                         && CniConfig.isOnlyNetwork(config.cniConfigDirectory()));
-        var peerTls = new PeerTls(directory, config.nodeName(), cluster.caPem());
+        var peerTls = new PeerTls(directory, config.nodeName(), cluster.trust()::cas);
         var peerImages = new ImageFetcher(node.client(), runtime, peerTls);
         var kubelet =
                 add(
@@ -283,12 +286,15 @@ public final class Agent implements AutoCloseable {
                         config.localVolumesRetention(),
                         kubeletConfig.rootDirectory().resolve("pods"),
                         node));
-        var certificate = add(ServingCertificate.open(node, directory, cluster.servers()));
+        var certificate =
+                add(ServingCertificate.open(node, directory, cluster.servers(), cluster.trust()));
+        certificates.add(certificate.rotation());
         var bind = new InetSocketAddress(config.nodeAddress(), settings.port());
         try {
             add(
                     KubeletServer.open(
-                            new KubeletServerConfig(bind, cluster.caPem(), certificate::current),
+                            new KubeletServerConfig(
+                                    bind, cluster.trust()::cas, certificate::current),
                             node,
                             runtime,
                             kubelet,

@@ -59,6 +59,20 @@ public final class AgentAccess {
                 : Optional.empty();
     }
 
+    /**
+     * Whether a server with the pinned CA belongs to this node's cluster, whose CA may have been
+     * rotated since the node joined.
+     */
+    public boolean isOwnCluster(URI server, CaHash pin) throws IOException {
+        Path file = state.resolve(TrustStore.CA_FILE);
+        if (Files.notExists(file)) {
+            return false;
+        }
+        var cas = Pem.certificates(Files.readAllBytes(file));
+        return cas.stream().map(CaHash::of).anyMatch(pin::equals)
+                || CaDiscovery.findSuccessor(List.of(server), pin, cas).isPresent();
+    }
+
     /** Makes the agent, which must be stopped, join with a token at its next start. */
     public void deleteClientCertificate() throws IOException {
         Files.delete(state.resolve(NodeCertificate.client(nodeName).fileName()));

@@ -1,5 +1,7 @@
 package io.trireme.node.agent;
 
+import io.trireme.api.pem.ClusterTrust;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -57,6 +59,20 @@ final class CaDiscovery {
                     "the CA hash " + pin + " does not match; the token was not sent: " + reasons);
         }
         throw new IOException(reasons);
+    }
+
+    /**
+     * The pinned CA as a server presents it, if one of the known CAs has cross-signed it in a
+     * rotation. Empty also if no server responds.
+     */
+    static Optional<X509Certificate> findSuccessor(
+            List<URI> servers, CaHash pin, List<X509Certificate> known) {
+        try {
+            return Optional.of(fetch(servers, pin))
+                    .filter(ca -> ClusterTrust.isSignedBy(ca, known));
+        } catch (IOException | AgentConfigException _) {
+            return Optional.empty(); // The caller reports the hash that it could not verify.
+        }
     }
 
     private static X509Certificate handshake(URI server, CaHash pin) throws IOException {

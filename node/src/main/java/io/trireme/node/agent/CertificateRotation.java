@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -34,19 +36,24 @@ final class CertificateRotation implements AutoCloseable {
 
     private final NodeCertificate certificate;
     private final DataDirectory directory;
+    private final TrustStore trust;
     private final InstantSource clock;
     private final RandomGenerator random;
     private final Wakeup wakeup = new Wakeup();
+    private final Semaphore trustChanges = new Semaphore(0);
+    private volatile Optional<Credential> inUse = Optional.empty();
     private volatile Optional<Credential> revoked = Optional.empty();
     private Optional<RestartingThread> thread = Optional.empty();
 
     CertificateRotation(
             NodeCertificate certificate,
             DataDirectory directory,
+            TrustStore trust,
             InstantSource clock,
             RandomGenerator random) {
         this.certificate = certificate;
         this.directory = directory;
+        this.trust = trust;
         this.clock = clock;
         this.random = random;
     }
@@ -56,6 +63,7 @@ final class CertificateRotation implements AutoCloseable {
      * @param user receives each new certificate
      */
     void start(Optional<Credential> initial, Issuer issuer, Consumer<Credential> user) {
+        inUse = initial;
         thread =
                 Optional.of(
                         RestartingThread.start(
@@ -75,22 +83,46 @@ final class CertificateRotation implements AutoCloseable {
         return credential.isPresent() && credential.equals(revoked);
     }
 
+    /** Whether the certificate in use is from an earlier CA. */
+    boolean isOutdated() {
+        return inUse.filter(trust::isOutdated).isPresent();
+    }
+
+    /** Whether the certificate in use is from a CA that the cluster has dropped. */
+    boolean isDropped() {
+        return inUse.filter(trust::isDropped).isPresent();
+    }
+
+    /** Has an outdated certificate replaced at once. */
+    void trustChanged() {
+        if (isOutdated()) {
+            trustChanges.release();
+            wakeup.signal();
+        }
+    }
+
+    private void pause(Duration length) throws InterruptedException {
+        boolean _ = trustChanges.tryAcquire(length.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
     private void run(Optional<Credential> initial, Issuer issuer, Consumer<Credential> user)
             throws InterruptedException {
         Optional<Credential> current = initial;
         while (true) {
             Instant due = current.map(one -> one.rotationTime(random)).orElse(Instant.MIN);
-            while (clock.instant().isBefore(due) && !isRevoked(current)) {
+            while (clock.instant().isBefore(due) && !isRevoked(current) && !isOutdated()) {
                 wakeup.await(CHECK_INTERVAL);
             }
+            trustChanges.drainPermits();
             Credential next = renew(current, issuer);
             current = Optional.of(next);
             user.accept(next);
+            inUse = current;
             log.atInfo()
                     .addKeyValue("certificate", certificate.purpose())
                     .addKeyValue("notAfter", next.notAfter())
                     .log("new certificate in use");
-            Thread.sleep(CHECK_INTERVAL);
+            pause(CHECK_INTERVAL);
         }
     }
 
@@ -107,7 +139,7 @@ final class CertificateRotation implements AutoCloseable {
                         .addKeyValue("certificate", certificate.purpose())
                         .addKeyValue("reason", e.getMessage())
                         .log("cannot get a new certificate, retrying");
-                Thread.sleep(backoff.next());
+                pause(backoff.next());
             }
         }
     }

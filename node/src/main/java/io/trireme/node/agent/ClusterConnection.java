@@ -1,9 +1,6 @@
 package io.trireme.node.agent;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.trireme.api.nodeclaim.NodeClaim;
-import io.trireme.api.pem.Pem;
 import io.trireme.client.ApiClient;
 import io.trireme.client.ApiTransport;
 import io.trireme.node.task.Deadline;
@@ -13,10 +10,8 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.URI;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -27,7 +22,6 @@ final class ClusterConnection implements AutoCloseable {
     static final String USER_AGENT = "kubelet/trireme-agent";
 
     private static final Logger log = LoggerFactory.getLogger(ClusterConnection.class);
-    static final String CA_FILE = "ca.crt";
 
     /** After this time a renewal starts over, and notices if the certificate has expired. */
     private static final Duration RENEWAL_TIMEOUT = Duration.ofMinutes(15);
@@ -38,7 +32,7 @@ final class ClusterConnection implements AutoCloseable {
     private final DataDirectory directory;
     private final InstantSource clock;
     private final ApiServers servers;
-    private final List<X509Certificate> cas;
+    private final TrustStore trust;
     private final ApiBalancer balancer;
     private final CertificateRotation rotation;
 
@@ -50,14 +44,19 @@ final class ClusterConnection implements AutoCloseable {
         this.directory = directory;
         this.clock = clock;
         this.besideKubelet = !agent.runs(AgentConfig.Part.KUBELET);
-        this.rotation = new CertificateRotation(certificate, directory, clock, random);
+
         this.servers = ApiServers.load(config.servers(), directory, random);
         var deadline = Deadline.in(config.timeout());
         Optional<Credential> stored = findStored();
         // Before any connection, so that a missing or malformed token is reported at once.
         Optional<BootstrapToken> token =
-                isValid(stored) ? Optional.empty() : Optional.of(requireToken(stored));
-        this.cas = requireCas(deadline);
+                stored.isPresent() && !stored.get().isExpired(clock.instant())
+                        ? Optional.empty()
+                        : Optional.of(requireToken(whyExpired(stored)));
+        this.trust = TrustStore.open(config, directory, deadline);
+        this.rotation = new CertificateRotation(certificate, directory, trust, clock, random);
+        // A certificate of a dropped CA is replaced in the background, so the pods keep their
+        // agent.
         Credential credential =
                 token.isEmpty() ? stored.get() : join(token.get(), stored, deadline);
         this.balancer =
@@ -90,8 +89,12 @@ final class ClusterConnection implements AutoCloseable {
         return servers;
     }
 
-    byte[] caPem() {
-        return PemText.certificates(cas).getBytes(US_ASCII);
+    TrustStore trust() {
+        return trust;
+    }
+
+    CertificateRotation rotation() {
+        return rotation;
     }
 
     private Optional<Credential> findStored() throws IOException {
@@ -110,18 +113,26 @@ final class ClusterConnection implements AutoCloseable {
     private boolean isValid(Optional<Credential> credential) {
         return credential.isPresent()
                 && !credential.get().isExpired(clock.instant())
-                && !rotation.isRevoked(credential);
+                && !rotation.isRevoked(credential)
+                && !trust.isDropped(credential.get());
     }
 
-    private BootstrapToken requireToken(Optional<Credential> previous) throws IOException {
-        String why =
-                rotation.isRevoked(previous)
-                        ? "the node's client certificate is revoked"
-                        : previous.map(
-                                        one ->
-                                                "the node's client certificate expired at "
-                                                        + one.notAfter())
-                                .orElse("this node has not joined a cluster yet");
+    private String whyInvalid(Optional<Credential> previous) {
+        if (previous.filter(trust::isDropped).isPresent()) {
+            return "the node's client certificate is from a CA that the cluster has dropped, so it needs a token from `trireme token create --worker --node %s`"
+                    .formatted(certificate.nodeName());
+        }
+        return rotation.isRevoked(previous)
+                ? "the node's client certificate is revoked"
+                : whyExpired(previous);
+    }
+
+    private static String whyExpired(Optional<Credential> previous) {
+        return previous.map(one -> "the node's client certificate expired at " + one.notAfter())
+                .orElse("this node has not joined a cluster yet");
+    }
+
+    private BootstrapToken requireToken(String why) throws IOException {
         return config.token()
                 .find()
                 .orElseThrow(
@@ -129,32 +140,6 @@ final class ClusterConnection implements AutoCloseable {
                                 new AgentConfigException(
                                         why
                                                 + "; pass a bootstrap token with --token or --token-file"));
-    }
-
-    private List<X509Certificate> requireCas(Deadline deadline)
-            throws IOException, InterruptedException {
-        Optional<CaHash> pin = config.caHash();
-        var stored = directory.find(CA_FILE, Pem::certificates);
-        if (stored.isPresent()) {
-            if (pin.isPresent()
-                    && stored.get().stream().map(CaHash::of).noneMatch(pin.get()::equals)) {
-                throw new AgentConfigException(
-                        "the CA hash %s does not match %s; to join another cluster, use an empty --data-dir"
-                                .formatted(pin.get(), directory.path(CA_FILE)));
-            }
-            return stored.get();
-        }
-        if (pin.isEmpty()) {
-            throw new AgentConfigException("--ca-hash is required to join a cluster");
-        }
-        var fetched =
-                List.of(
-                        Retries.until(
-                                deadline,
-                                "reach an API server",
-                                () -> CaDiscovery.fetch(config.servers(), pin.get())));
-        directory.write(CA_FILE, PemText.certificates(fetched).getBytes(US_ASCII));
-        return fetched;
     }
 
     private Credential join(BootstrapToken token, Optional<Credential> previous, Deadline deadline)
@@ -173,7 +158,7 @@ final class ClusterConnection implements AutoCloseable {
         var deadline = Deadline.in(RENEWAL_TIMEOUT);
         return isValid(current)
                 ? CertificateRequests.obtain(client(), certificate, deadline)
-                : bootstrap(requireToken(current), current, deadline);
+                : bootstrap(requireToken(whyInvalid(current)), current, deadline);
     }
 
     private Credential bootstrap(
@@ -183,7 +168,7 @@ final class ClusterConnection implements AutoCloseable {
                 certificate,
                 token,
                 servers,
-                cas,
+                trust.cas(),
                 deadline,
                 request -> {
                     var annotations = new TreeMap<String, String>();
@@ -196,7 +181,7 @@ final class ClusterConnection implements AutoCloseable {
     }
 
     private Function<URI, ApiTransport> connector(Credential credential) {
-        return ApiBalancer.over(ApiTls.context(_ -> cas, Optional.of(credential)))
+        return ApiBalancer.over(ApiTls.context(_ -> trust.cas(), Optional.of(credential)))
                 .andThen(
                         transport ->
                                 new RevocationDetector(

@@ -1,13 +1,13 @@
 package io.trireme.node.agent;
 
 import io.trireme.api.io.SslContexts;
-import io.trireme.api.pem.Pem;
 import io.trireme.node.kubelet.image.ImageFetcher;
 
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
 
@@ -18,12 +18,12 @@ import javax.net.ssl.SSLContext;
 final class PeerTls implements ImageFetcher.Tls {
     private final DataDirectory directory;
     private final String ownName;
-    private final List<X509Certificate> cas;
+    private final Supplier<List<X509Certificate>> cas;
 
-    PeerTls(DataDirectory directory, String ownName, byte[] caPem) {
+    PeerTls(DataDirectory directory, String ownName, Supplier<List<X509Certificate>> cas) {
         this.directory = directory;
         this.ownName = ownName;
-        this.cas = Pem.certificates(caPem);
+        this.cas = cas;
     }
 
     /** Reads the client certificate each time, since it rotates. */
@@ -36,7 +36,7 @@ final class PeerTls implements ImageFetcher.Tls {
         return SslContexts.of(
                 SslContexts.checking(
                         (chain, type) -> {
-                            SslContexts.trusting(cas).checkServerTrusted(chain, type);
+                            SslContexts.trusting(cas.get()).checkServerTrusted(chain, type);
                             // A client certificate's description is the node's subject alone.
                             if (!NodeCertificate.client(node).matches(chain[0])) {
                                 throw new CertificateException(

@@ -28,7 +28,8 @@ final class ServingCertificate implements AutoCloseable {
     }
 
     /** Returns at once. A stored certificate is used only if API servers would accept it. */
-    static ServingCertificate open(NodeContext node, DataDirectory directory, ApiServers servers)
+    static ServingCertificate open(
+            NodeContext node, DataDirectory directory, ApiServers servers, TrustStore trust)
             throws IOException {
         var wanted = NodeCertificate.serving(node.nodeName(), node.nodeAddress());
         var onServer = NodeCertificate.servingOnServer(node.nodeName());
@@ -39,7 +40,8 @@ final class ServingCertificate implements AutoCloseable {
                                 credential ->
                                         wanted.matches(credential.certificate())
                                                 || onServer.matches(credential.certificate()));
-        var rotation = new CertificateRotation(wanted, directory, node.clock(), node.random());
+        var rotation =
+                new CertificateRotation(wanted, directory, trust, node.clock(), node.random());
         var certificate = new ServingCertificate(rotation);
         stored.ifPresent(certificate::use);
         rotation.start(
@@ -50,6 +52,10 @@ final class ServingCertificate implements AutoCloseable {
                                 () -> servers.hasAddress(node.nodeAddress()) ? onServer : wanted),
                 certificate::use);
         return certificate;
+    }
+
+    CertificateRotation rotation() {
+        return rotation;
     }
 
     /** Empty until the first certificate is issued. */

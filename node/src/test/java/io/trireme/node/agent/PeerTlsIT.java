@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 
 import io.trireme.api.io.SslContexts;
+import io.trireme.api.pem.Pem;
 import io.trireme.serving.http.TestPki;
 
 import org.bouncycastle.asn1.x509.KeyPurposeId;
@@ -60,7 +61,9 @@ final class PeerTlsIT {
             var url = URI.create("https://127.0.0.1:" + server.getAddress().getPort()).toURL();
             var connection = (HttpsURLConnection) url.openConnection(Proxy.NO_PROXY);
             connection.setSSLSocketFactory(
-                    new PeerTls(directory, "n1", ca).to("n2").getSocketFactory());
+                    new PeerTls(directory, "n1", () -> Pem.certificates(ca))
+                            .to("n2")
+                            .getSocketFactory());
             return connection.getResponseCode();
         } finally {
             server.stop(0);

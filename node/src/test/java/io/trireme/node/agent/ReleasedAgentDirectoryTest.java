@@ -43,7 +43,7 @@ final class ReleasedAgentDirectoryTest {
 
     @Test
     void certificatesAreStillThisNodes() throws IOException, GeneralSecurityException {
-        var ca = directory.find(ClusterConnection.CA_FILE, Pem::certificates).orElseThrow();
+        var ca = directory.find(TrustStore.CA_FILE, Pem::certificates).orElseThrow();
         for (var wanted :
                 List.of(
                         NodeCertificate.client("node-1"),

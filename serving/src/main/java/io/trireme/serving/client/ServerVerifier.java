@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * A verifier of servers' certificates with the rules and messages of Go's {@code crypto/x509}.
@@ -35,24 +36,36 @@ public final class ServerVerifier {
     private static final String ANY_USAGE = "2.5.29.37.0";
     private static final int KEY_CERT_SIGN = 5;
 
-    private final List<X509Certificate> roots;
+    private final Supplier<List<X509Certificate>> roots;
     private final InstantSource clock;
 
     public ServerVerifier(Collection<X509Certificate> roots, InstantSource clock) {
-        this.roots = List.copyOf(roots);
+        this(constant(List.copyOf(roots)), clock);
+    }
+
+    /**
+     * @param roots called for each full handshake
+     */
+    public ServerVerifier(Supplier<List<X509Certificate>> roots, InstantSource clock) {
+        this.roots = roots;
         this.clock = clock;
+    }
+
+    private static Supplier<List<X509Certificate>> constant(List<X509Certificate> roots) {
+        return () -> roots;
     }
 
     /** Checks that the leaf, which comes first, is a root or has a valid path to one. */
     void verifyChain(List<X509Certificate> chain) throws CertificateException {
         requireUsable(chain.getFirst());
-        if (roots.contains(chain.getFirst())) {
+        List<X509Certificate> current = roots.get();
+        if (current.contains(chain.getFirst())) {
             return;
         }
         var issuers = chain.stream().map(X509Certificate::getIssuerX500Principal).toList();
         var failures = new ArrayList<CertificateException>();
         // Try each root alone: a bundle may hold an expired CA beside its renewal.
-        for (var root : roots) {
+        for (var root : current) {
             if (issuers.contains(root.getSubjectX500Principal())) {
                 try {
                     verifyPath(buildPath(chain, root), root);

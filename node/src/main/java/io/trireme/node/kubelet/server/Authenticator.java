@@ -69,7 +69,8 @@ final class Authenticator {
     }
 
     private Optional<User> findByToken(String token) throws InterruptedException {
-        String hash = Sha256.hex(token);
+        // A CA rotation also replaces the key of the tokens.
+        String hash = Sha256.hex(token) + certificates.version();
         var cached = tokens.find(hash);
         if (cached.isPresent()) {
             return cached.get();

@@ -1,6 +1,5 @@
 package io.trireme.node.kubelet.server;
 
-import io.trireme.api.pem.Pem;
 import io.trireme.apiserver.http.HttpServerConfig;
 import io.trireme.node.NodeContext;
 import io.trireme.node.cri.ContainerRuntime;
@@ -32,7 +31,6 @@ public final class KubeletServer implements AutoCloseable {
      * Starts to listen. Connections are closed until there is a serving certificate.
      *
      * @throws ServerStartException the address is taken
-     * @throws IllegalArgumentException the client CA cannot be read
      */
     public static KubeletServer open(
             KubeletServerConfig config,
@@ -40,7 +38,7 @@ public final class KubeletServer implements AutoCloseable {
             ContainerRuntime runtime,
             RunningPods pods,
             KubeletReports reports) {
-        var clientCas = Pem.certificates(config.clientCaPem());
+        var clientCas = config.clientCas();
         var reviews = new ApiReviews(node.client());
         var handler =
                 new KubeletHandler(

@@ -16,13 +16,14 @@ final class RotatingTls implements Supplier<Optional<ServerTls>> {
     private static final Logger LOG = LoggerFactory.getLogger(RotatingTls.class);
 
     private final Supplier<Optional<KeyMaterial>> source;
-    private final List<X509Certificate> clientCas;
+    private final Supplier<List<X509Certificate>> clientCas;
 
     // Guarded by this.
     private Optional<KeyMaterial> seen = Optional.empty();
+    private List<X509Certificate> seenCas = List.of();
     private Optional<ServerTls> current = Optional.empty();
 
-    RotatingTls(Supplier<Optional<KeyMaterial>> source, List<X509Certificate> clientCas) {
+    RotatingTls(Supplier<Optional<KeyMaterial>> source, Supplier<List<X509Certificate>> clientCas) {
         this.source = source;
         this.clientCas = clientCas;
     }
@@ -30,14 +31,15 @@ final class RotatingTls implements Supplier<Optional<ServerTls>> {
     @Override
     public synchronized Optional<ServerTls> get() {
         var material = source.get();
-        if (material.isPresent() && !material.equals(seen)) {
+        var cas = clientCas.get();
+        if (material.isPresent() && !(material.equals(seen) && cas.equals(seenCas))) {
             seen = material;
+            seenCas = cas;
             try {
                 var chain = Pem.certificates(material.get().certificatePem());
                 current =
                         Optional.of(
-                                ServerTls.of(
-                                        chain, Pem.privateKey(material.get().keyPem()), clientCas));
+                                ServerTls.of(chain, Pem.privateKey(material.get().keyPem()), cas));
             } catch (IllegalArgumentException e) {
                 LOG.atError()
                         .addKeyValue("error", e.getMessage())

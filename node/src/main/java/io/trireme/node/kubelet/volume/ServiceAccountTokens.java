@@ -30,7 +30,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The service account tokens of one pod, bound to it and replaced at 80 % of their lifetime. */
+/**
+ * The service account tokens of one pod, bound to it. They are replaced at 80 % of their lifetime,
+ * and when the signing key has changed.
+ */
 final class ServiceAccountTokens {
     private static final long EXPIRATION_SECONDS_DEFAULT = 3600;
     private static final Duration AGE_MAX = Duration.ofHours(24);
@@ -75,7 +78,12 @@ final class ServiceAccountTokens {
             var issued = Instant.ofEpochSecond(claims.path("iat").asLong(0));
             tokens.put(request, new Token(value, issued.plus(refreshAge(request, claims))));
         }
-        return Optional.ofNullable(tokens.get(request));
+        return Optional.ofNullable(tokens.get(request))
+                .map(token -> isOfOldKey(token) ? new Token(token.value(), Instant.EPOCH) : token);
+    }
+
+    private boolean isOfOldKey(Token token) {
+        return context.tokenKey().supersedes(part(token.value(), 0).path("kid").asString(""));
     }
 
     /** Requests a new token. */
@@ -158,10 +166,14 @@ final class ServiceAccountTokens {
 
     /** Returns a JWT's claims. Anything else has none, and so counts as due if found on disk. */
     private static JsonNode claims(String token) {
+        return part(token, 1);
+    }
+
+    private static JsonNode part(String token, int index) {
         String[] parts = token.split("\\.", -1);
         try {
             return parts.length == 3
-                    ? ObjectCodec.read(Base64.getUrlDecoder().decode(parts[1]), JsonNode.class)
+                    ? ObjectCodec.read(Base64.getUrlDecoder().decode(parts[index]), JsonNode.class)
                     : MissingNode.getInstance();
         } catch (IllegalArgumentException | MalformedObjectException _) {
             return MissingNode.getInstance();

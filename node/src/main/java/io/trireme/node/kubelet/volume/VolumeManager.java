@@ -78,10 +78,12 @@ public final class VolumeManager implements AutoCloseable {
     /**
      * Restores the state of CSI volumes and lets drivers register. Call it before any pod's setup.
      *
-     * @param mounted receives a pod's UID when one of its storage volumes is ready; must not block
+     * @param mounted receives a pod's UID when one of its storage volumes is ready, or its tokens
+     *     are due early; must not block
      */
     public void start(PluginRegistry registry, Consumer<String> mounted) {
         this.mounted = mounted;
+        context.tokenKey().onChange(() -> pods.keySet().forEach(mounted));
         storage.start(podsOnDisk(), registry);
     }
 

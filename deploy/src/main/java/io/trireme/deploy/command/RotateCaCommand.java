@@ -1,0 +1,80 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.operations.JsonClient;
+import io.trireme.deploy.rotation.RotationPlans;
+import io.trireme.deploy.rotation.RotationReport;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+
+/** Rotates the CAs and the service account key. */
+@Command(
+        name = "rotate-ca",
+        description = {
+            "Replaces every CA and the service account key, and reissues the certificates of servers, nodes and the administrator.",
+            "The old keys stay trusted until you run it again with --finish."
+        },
+        mixinStandardHelpOptions = true)
+final class RotateCaCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @ParentCommand private CertificatesCommand parent;
+    @Mixin private OperationOptions operation;
+
+    @Option(
+            names = "--finish",
+            description =
+                    "list who still uses the old keys, then drop them and restart the servers; with --dry-run, only list")
+    private boolean finish;
+
+    @Option(
+            names = "--force",
+            description =
+                    "finish although Ready nodes would be locked out, or rotate again before the finish")
+    private boolean force;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        RunningCluster cluster = parent.cluster();
+        var parameters = new TreeMap<String, String>();
+        if (force) {
+            parameters.put(RotationPlans.FORCE, "true");
+        }
+        if (finish) {
+            parameters.put(RotationPlans.FINISH, "true");
+            print(report(cluster).lines());
+            return operation.run(cluster, RotationPlans.KIND, parameters);
+        }
+        int exitCode = operation.run(cluster, RotationPlans.KIND, parameters);
+        if (exitCode == 0 && operation.waitsForEnd()) {
+            print(report(cluster).nodeLines());
+            print(
+                    List.of(
+                            "Give users new kubeconfigs, and restart pods that read their token only once. Then run `%s`."
+                                    .formatted(cluster.hint("certificates rotate-ca --finish"))));
+        }
+        return exitCode;
+    }
+
+    private static RotationReport report(RunningCluster cluster)
+            throws IOException, InterruptedException {
+        try (JsonClient json = cluster.jsonClient()) {
+            return OperationWatch.retry(() -> json.get(RotationReport.PATH, RotationReport.class));
+        }
+    }
+
+    private void print(List<String> lines) {
+        PrintWriter out = spec.commandLine().getOut();
+        lines.forEach(out::println);
+        out.flush();
+    }
+}

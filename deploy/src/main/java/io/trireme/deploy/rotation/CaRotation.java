@@ -1,0 +1,274 @@
+package io.trireme.deploy.rotation;
+
+import io.trireme.api.pem.ClusterTrust;
+import io.trireme.api.status.ApiStatus;
+import io.trireme.api.status.ApiStatusException;
+import io.trireme.apiserver.ApiHandler;
+import io.trireme.apiserver.ApiReply;
+import io.trireme.apiserver.HttpHeaders;
+import io.trireme.apiserver.ObjectReader;
+import io.trireme.apiserver.User;
+import io.trireme.apiserver.server.PublicFiles;
+import io.trireme.client.ApiClient;
+import io.trireme.deploy.certificates.CertificateRotation;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.JoinApi;
+import io.trireme.deploy.operations.Action;
+import io.trireme.deploy.operations.ClusterState;
+import io.trireme.deploy.operations.JsonRoute;
+import io.trireme.deploy.operations.Operation;
+import io.trireme.deploy.operations.OperationKind;
+import io.trireme.deploy.operations.OperationLoops;
+import io.trireme.deploy.operations.Plan;
+import io.trireme.deploy.operations.Task;
+import io.trireme.deploy.pki.CaBundle;
+import io.trireme.store.Store;
+
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** One server's part in CA rotations: the kind of operation, its routes and its status. */
+public final class CaRotation implements OperationKind, OperationLoops.Observer {
+    private static final int PODS_MAX = 200;
+    private static final int NAMED_MAX = 10;
+
+    private final Parts parts;
+    private final RotationStore store;
+    private final ServerSteps server;
+    private final ClusterSteps cluster;
+    private final OldKeyUsers users;
+
+    /** The action of the rotation in progress; empty if none is. */
+    private volatile Optional<String> action = Optional.empty();
+
+    private volatile boolean observed;
+    private String cleaned = "";
+
+    /**
+     * @param admin blocks until the API server is open
+     */
+    public record Parts(
+            ServerConfig config,
+            Store store,
+            CertificateRotation certificates,
+            ObjectReader objects,
+            Supplier<ApiClient> admin,
+            InstantSource clock) {}
+
+    public CaRotation(Parts parts) {
+        this.parts = parts;
+        this.store = new RotationStore(parts.store());
+        this.server =
+                new ServerSteps(parts.config(), store, parts.certificates()::reload, parts.clock());
+        this.cluster = new ClusterSteps(parts, store);
+        this.users = new OldKeyUsers(parts.config().name(), store, parts.clock());
+    }
+
+    @Override
+    public String name() {
+        return RotationPlans.KIND;
+    }
+
+    @Override
+    public Plan plan(Map<String, String> parameters, ClusterState machines) throws IOException {
+        Optional<String> obstacle = server.findObstacle();
+        if (obstacle.isPresent()) {
+            throw new ConfigException(obstacle.get());
+        }
+        store.catchUp();
+        boolean force = parameters.containsKey(RotationPlans.FORCE);
+        boolean pending = findPending().isPresent();
+        if (!parameters.containsKey(RotationPlans.FINISH)) {
+            if (pending && !force) {
+                throw new ConfigException(
+                        "the last CA rotation awaits --finish; pass --force to replace its keys too");
+            }
+            return RotationPlans.rotate(machines);
+        }
+        if (!pending) {
+            throw new ConfigException(
+                    "no CA rotation awaits --finish; run `trireme certificates rotate-ca` first");
+        }
+        // After a finish that was abandoned, the nodes' annotations may be ahead of this server.
+        List<String> lockedOut =
+                force || !bundle().awaitsFinish()
+                        ? List.of()
+                        : oldNodes().stream()
+                                .filter(RotationReport.OldNode::ready)
+                                .map(RotationReport.OldNode::name)
+                                .toList();
+        if (!lockedOut.isEmpty()) {
+            throw new ConfigException(
+                    "Ready nodes still have old certificates, and would be locked out: %s%s; renew them, or pass --force"
+                            .formatted(
+                                    String.join(", ", lockedOut.stream().limit(NAMED_MAX).toList()),
+                                    lockedOut.size() > NAMED_MAX ? " and others" : ""));
+        }
+        return RotationPlans.finish(machines, server.signersDigest());
+    }
+
+    @Override
+    public Map<String, Action> actions() {
+        var actions = new TreeMap<String, Action>();
+        actions.put(RotationPlans.PREPARE, server::prepare);
+        actions.put(RotationPlans.GENERATE, server::generate);
+        actions.put(RotationPlans.TRUST_BOTH, server::trustBoth);
+        actions.put(RotationPlans.TRUST_OLD, server::trustOld);
+        actions.put(RotationPlans.SIGN_NEW, server::signNew);
+        actions.put(RotationPlans.SIGN_OLD, server::signOld);
+        actions.put(RotationPlans.CHECK, server::check);
+        actions.put(RotationPlans.DROP, _ -> server.drop());
+        actions.put(RotationPlans.PUBLISH, cluster::publish);
+        actions.put(RotationPlans.AWAIT_NODES, cluster::awaitNodes);
+        actions.put(RotationPlans.BEGIN_COUNTING, cluster::beginCounting);
+        actions.put(
+                RotationPlans.REPLACE_TOKENS,
+                attempt -> cluster.replaceTokens(attempt, findPending()));
+        actions.put(RotationPlans.FORGET, _ -> store.deleteAll());
+        return actions;
+    }
+
+    @Override
+    public void observe(Optional<Operation> operation, boolean leader) throws IOException {
+        Optional<Operation> own = operation.filter(one -> one.plan().kind().equals(name()));
+        action = own.flatMap(Operation::findTask).map(Task::action);
+        observed = true;
+        if (own.isPresent() && !own.get().active() && !own.get().header().id().equals(cleaned)) {
+            deleteSavedKeys(own.get());
+        }
+        users.sync(bundle().awaitsFinish() ? findPending() : Optional.empty());
+    }
+
+    /** Nothing undoes an operation that has ended, so the old keys need not stay on the disk. */
+    private void deleteSavedKeys(Operation ended) throws IOException {
+        server.deleteSaved(ended.header().id());
+        cleaned = ended.header().id();
+    }
+
+    /** The files tell of a rotation whose record is missing, as after an abandoned operation. */
+    private Optional<RotationStore.Pending> findPending() {
+        CaBundle bundle = bundle();
+        if (!bundle.rotated()) {
+            return Optional.empty();
+        }
+        return store.findPending(bundle.signerPem())
+                .or(
+                        () ->
+                                bundle.findCreation()
+                                        .filter(_ -> bundle.awaitsFinish() && action.isEmpty())
+                                        .map(
+                                                created ->
+                                                        new RotationStore.Pending(
+                                                                bundle.signerPem(), created)));
+    }
+
+    /** Records a client certificate if it is old. It does not block. */
+    public void sawCertificate(User user, List<X509Certificate> chain) {
+        if (users.isRecording() && bundle().isOld(chain)) {
+            users.saw("certificate", user);
+        }
+    }
+
+    /** It does not block. */
+    public void sawOldToken(User user) {
+        users.saw("token", user);
+    }
+
+    private RotationReport report() {
+        store.catchUp();
+        return findPending()
+                .map(
+                        pending -> {
+                            var seen = users.ofCluster(pending.signer());
+                            List<String> pods =
+                                    new Followers(parts.objects())
+                                            .podsStartedBefore(pending.since());
+                            return new RotationReport(
+                                    Optional.of(pending.since()),
+                                    seen.uses(),
+                                    seen.truncated(),
+                                    oldNodes(),
+                                    pods.stream().limit(PODS_MAX).toList(),
+                                    pods.size());
+                        })
+                .orElse(RotationReport.NONE);
+    }
+
+    private List<RotationReport.OldNode> oldNodes() {
+        return new Followers(parts.objects())
+                .old(
+                        parts.certificates().keys().trust(true).digest(),
+                        users.ofCluster(bundle().signerPem()).uses(),
+                        parts.clock().instant());
+    }
+
+    /** Adds a warning to the cluster's status while a rotation awaits its finish. */
+    public void describe(ObjectNode document) {
+        if (action.isEmpty()) {
+            findPending()
+                    .ifPresent(
+                            pending ->
+                                    document.withArrayProperty("warnings")
+                                            .add(
+                                                    "the old CAs are still trusted since the rotation of %s; run `trireme certificates rotate-ca --finish`"
+                                                            .formatted(pending.since())));
+        }
+    }
+
+    /** Serves the report, and keeps servers from joining with the keys of half a rotation. */
+    public ApiHandler before(ApiHandler others) {
+        return (request, info, user) -> {
+            if (request.path().equals(RotationReport.PATH)) {
+                if (!request.method().equals("GET")) {
+                    throw new ApiStatusException(ApiStatus.methodNotAllowed());
+                }
+                return JsonRoute.reply(this::report);
+            }
+            if (action.isPresent()
+                    && (request.path().equals(JoinApi.SETUP)
+                            || request.path().equals(JoinApi.ADD))) {
+                throw new ApiStatusException(
+                        ApiStatus.bare(
+                                409,
+                                "Conflict",
+                                "a CA rotation is running; join the server when it has ended, with a new token"));
+            }
+            return others.handle(request, info, user);
+        };
+    }
+
+    /** Serves the {@link ClusterTrust} to everyone. */
+    public PublicFiles beforeFiles(PublicFiles others) {
+        return (method, path) ->
+                method.equals("GET") && path.equals(ClusterTrust.PATH)
+                        ? Optional.of(trustReply())
+                        : others.find(method, path);
+    }
+
+    private ApiReply.Full trustReply() {
+        Optional<String> current = action;
+        boolean settled = observed && current.map(RotationPlans.SETTLED::contains).orElse(true);
+        Object body =
+                settled
+                        ? parts.certificates().keys().trust(current.isPresent())
+                        : Map.of("message", "the server is starting, or its CAs are changing");
+        return new ApiReply.Full(
+                settled ? 200 : 503,
+                HttpHeaders.of("Content-Type", "application/json"),
+                JsonMapper.shared().writeValueAsBytes(body));
+    }
+
+    private CaBundle bundle() {
+        return parts.certificates().keys().bundle();
+    }
+}

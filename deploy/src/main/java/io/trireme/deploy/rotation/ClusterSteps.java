@@ -1,0 +1,100 @@
+package io.trireme.deploy.rotation;
+
+import io.trireme.api.text.TextFiles;
+import io.trireme.deploy.certificates.LoadedKeys;
+import io.trireme.deploy.operations.Attempt;
+import io.trireme.deploy.operations.TaskFailedException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/** The actions that the Raft leader runs for the whole cluster. */
+record ClusterSteps(CaRotation.Parts parts, RotationStore store) {
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    /** An agent that can follow has said so by then. */
+    private static final Duration NOTICE_LIMIT = Duration.ofSeconds(30);
+
+    /** After this, the rotation goes on without a node, which the report then names. */
+    private static final Duration RENEWAL_LIMIT = Duration.ofMinutes(3);
+
+    /** The command that watches the rotation has its old certificate until the end. */
+    private static final Duration LAST_POLLS = Duration.ofSeconds(3);
+
+    private static final int NAMED_MAX = 5;
+
+    void publish(Attempt attempt) throws IOException, InterruptedException {
+        objects(attempt)
+                .publish(
+                        keys().bundle().pem(),
+                        TextFiles.decode(Files.readAllBytes(parts.config().frontProxyCa())));
+    }
+
+    void awaitNodes(Attempt attempt) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        String digest = keys().trust(true).digest();
+        while (true) {
+            Duration waited = Duration.ofNanos(System.nanoTime() - start);
+            List<String> awaited =
+                    new Followers(parts.objects())
+                            .behind(digest).stream()
+                                    .filter(
+                                            node ->
+                                                    waited.compareTo(
+                                                                    node.trust().isEmpty()
+                                                                            ? NOTICE_LIMIT
+                                                                            : RENEWAL_LIMIT)
+                                                            < 0)
+                                    .map(Followers.NodeState::name)
+                                    .toList();
+            if (awaited.isEmpty()) {
+                return;
+            }
+            attempt.report(
+                    "waiting for "
+                            + (awaited.size() > NAMED_MAX
+                                    ? awaited.size() + " nodes"
+                                    : String.join(", ", awaited)));
+            Thread.sleep(POLL);
+        }
+    }
+
+    void beginCounting(Attempt attempt) throws IOException {
+        requireSameServers(attempt);
+        Instant since = parts.clock().instant().plus(LAST_POLLS).truncatedTo(ChronoUnit.SECONDS);
+        store.putPending(new RotationStore.Pending(keys().bundle().signerPem(), since));
+    }
+
+    /** A join token of before the rotation has the old CA's hash, and may have leaked with it. */
+    void replaceTokens(Attempt attempt, Optional<RotationStore.Pending> pending)
+            throws IOException, InterruptedException {
+        PublishedKeys objects = objects(attempt);
+        objects.reissueAccountTokens(keys().trust(true).tokenKeyId());
+        if (pending.isPresent()) {
+            objects.revokeJoinTokens(pending.get().since().minus(LAST_POLLS));
+        }
+    }
+
+    /** A server that was added by hand has not been through the steps. */
+    private void requireSameServers(Attempt attempt) throws TaskFailedException {
+        var planned = List.of(attempt.argument(RotationPlans.SERVERS).split(",", -1));
+        for (String server : store.servers()) {
+            if (!planned.contains(server)) {
+                throw new TaskFailedException(server + " has joined meanwhile; start again");
+            }
+        }
+    }
+
+    private PublishedKeys objects(Attempt attempt) {
+        return new PublishedKeys(parts.admin().get().withFence(attempt.fence()), parts.objects());
+    }
+
+    private LoadedKeys keys() {
+        return parts.certificates().keys();
+    }
+}

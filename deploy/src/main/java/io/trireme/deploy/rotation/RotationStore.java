@@ -1,0 +1,139 @@
+package io.trireme.deploy.rotation;
+
+import io.trireme.deploy.pki.Envelope;
+import io.trireme.store.Bytes;
+import io.trireme.store.Compare;
+import io.trireme.store.Consistency;
+import io.trireme.store.KeyRange;
+import io.trireme.store.KeyValue;
+import io.trireme.store.Members;
+import io.trireme.store.Operation.Put;
+import io.trireme.store.RangeOutcome;
+import io.trireme.store.RangeRequest;
+import io.trireme.store.Revision;
+import io.trireme.store.Store;
+import io.trireme.store.Transaction;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The rotation's keys in the store. Each is a record as JSON, and names the rotation it is of. */
+record RotationStore(Store store) {
+    private static final String PREFIX = "/trireme/rotation/";
+
+    /** A server's public key for the {@link Envelopes} of one operation. */
+    record RecipientKey(String operation, String publicKey) {}
+
+    /** The new keys, sealed for each server. */
+    record Envelopes(String operation, Map<String, Envelope> servers) {}
+
+    /**
+     * A rotation that awaits its finish.
+     *
+     * @param signer the PEM of the new CA
+     * @param since when the nodes had followed
+     */
+    record Pending(String signer, Instant since) {}
+
+    /**
+     * The users of old keys that one server has seen.
+     *
+     * @param truncated whether it has had to forget some
+     */
+    record Seen(String signer, List<RotationReport.Use> uses, boolean truncated) {}
+
+    void putRecipient(String server, RecipientKey key) {
+        put("recipients/" + server, key);
+    }
+
+    Optional<RecipientKey> findRecipient(String server) {
+        return find("recipients/" + server, RecipientKey.class, Consistency.LINEARIZABLE);
+    }
+
+    Optional<Envelopes> findEnvelopes() {
+        return find("envelopes", Envelopes.class, Consistency.LINEARIZABLE);
+    }
+
+    /** Stores an operation's envelopes unless it has some: two leaders may both have made keys. */
+    void putEnvelopes(Envelopes envelopes) throws IOException {
+        Optional<KeyValue> present = entry("envelopes", Consistency.LINEARIZABLE);
+        if (present.map(one -> decode(one, Envelopes.class).operation())
+                .filter(envelopes.operation()::equals)
+                .isPresent()) {
+            return;
+        }
+        var unchanged =
+                new Compare.ModRevision(
+                        key("envelopes"), present.map(KeyValue::modified).orElse(Revision.ZERO));
+        if (!store.commitOverQuota(
+                        new Transaction(
+                                List.of(unchanged),
+                                List.of(new Put(key("envelopes"), encode(envelopes))),
+                                List.of()))
+                .succeeded()) {
+            throw new IOException("another server has stored new keys meanwhile");
+        }
+    }
+
+    void putPending(Pending pending) {
+        put("pending", pending);
+    }
+
+    /** It needs no quorum. */
+    Optional<Pending> findPending(String signer) {
+        return find("pending", Pending.class, Consistency.SERIALIZABLE)
+                .filter(one -> one.signer().equals(signer));
+    }
+
+    void putSeen(String server, Seen seen) {
+        put("seen/" + server, seen);
+    }
+
+    Optional<Seen> findSeen(String server, String signer) {
+        return find("seen/" + server, Seen.class, Consistency.SERIALIZABLE)
+                .filter(one -> one.signer().equals(signer));
+    }
+
+    /** Waits until local reads see all that was committed before. */
+    void catchUp() {
+        var _ = store.currentRevision();
+    }
+
+    List<String> servers() {
+        return store.members().all().stream().map(Members.Member::id).toList();
+    }
+
+    void deleteAll() {
+        var _ = store.commitOverQuota(Transaction.delete(KeyRange.prefix(Bytes.utf8(PREFIX))));
+    }
+
+    private void put(String name, Object value) {
+        var _ = store.commitOverQuota(Transaction.put(key(name), encode(value)));
+    }
+
+    private <T> Optional<T> find(String name, Class<T> type, Consistency consistency) {
+        return entry(name, consistency).map(one -> decode(one, type));
+    }
+
+    private Optional<KeyValue> entry(String name, Consistency consistency) {
+        return ((RangeOutcome.Found) store.range(RangeRequest.of(key(name)).with(consistency)))
+                .entries().stream().findFirst();
+    }
+
+    private static Bytes key(String name) {
+        return Bytes.utf8(PREFIX + name);
+    }
+
+    private static Bytes encode(Object value) {
+        return Bytes.utf8(JsonMapper.shared().writeValueAsString(value));
+    }
+
+    private static <T> T decode(KeyValue entry, Class<T> type) {
+        return JsonMapper.shared().readValue(entry.value().array(), type);
+    }
+}

@@ -1,0 +1,207 @@
+package io.trireme.deploy.rotation;
+
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.operations.Attempt;
+import io.trireme.deploy.operations.TaskFailedException;
+import io.trireme.deploy.pki.CaFiles;
+import io.trireme.deploy.pki.DurableFile;
+import io.trireme.deploy.pki.Envelope;
+import io.trireme.deploy.pki.SharedSecrets;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** The actions that change one server's pki-dir. Each returns once the server uses the files. */
+final class ServerSteps {
+    static final String MANUAL_WAY = "see \"Rotate by hand\" in docs/certificates.md";
+
+    private final ServerConfig config;
+    private final RotationStore store;
+    private final Supplier<Optional<String>> reload;
+    private final InstantSource clock;
+    private final CaFiles files;
+
+    /**
+     * The file from which a server undoes a rotation, and opens its envelope. No backup has it.
+     *
+     * @param old the CAs and the service account key before the operation
+     */
+    private record Saved(
+            String operation, SortedMap<String, String> old, Envelope.Recipient recipient) {
+        @Override
+        public String toString() {
+            return operation;
+        }
+    }
+
+    /**
+     * @param reload loads changed files, and returns why one was rejected
+     */
+    ServerSteps(
+            ServerConfig config,
+            RotationStore store,
+            Supplier<Optional<String>> reload,
+            InstantSource clock) {
+        this.config = config;
+        this.store = store;
+        this.reload = reload;
+        this.clock = clock;
+        this.files = new CaFiles(config.pkiDir());
+    }
+
+    Optional<String> findObstacle() throws IOException {
+        return CaFiles.findObstacle(config, clock.instant())
+                .map(
+                        why ->
+                                "%s cannot rotate the CAs: %s; %s"
+                                        .formatted(config.name(), why, MANUAL_WAY));
+    }
+
+    void prepare(Attempt attempt) throws IOException {
+        requireNoObstacle();
+        if (findSaved(attempt.claim().operation()).isEmpty()) {
+            var saved =
+                    new Saved(
+                            attempt.claim().operation(),
+                            files.read().files(),
+                            Envelope.Recipient.generate());
+            DurableFile.write(savedFile(), JsonMapper.shared().writeValueAsBytes(saved), true);
+        }
+        Saved saved = requireSaved(attempt);
+        store.putRecipient(
+                config.name(),
+                new RotationStore.RecipientKey(saved.operation(), saved.recipient().publicKey()));
+    }
+
+    /** Runs on the Raft leader, which keeps no copy but that in its own envelope. */
+    void generate(Attempt attempt) throws IOException {
+        String operation = attempt.claim().operation();
+        byte[] secrets = JsonMapper.shared().writeValueAsBytes(files.generate(clock.instant()));
+        var envelopes = new TreeMap<String, Envelope>();
+        for (String server : store.servers()) {
+            var recipient =
+                    store.findRecipient(server)
+                            .filter(key -> key.operation().equals(operation))
+                            .orElseThrow(
+                                    () ->
+                                            new TaskFailedException(
+                                                    server + " has joined meanwhile; start again"));
+            envelopes.put(server, Envelope.seal(recipient.publicKey(), operation, secrets));
+        }
+        store.putEnvelopes(new RotationStore.Envelopes(operation, envelopes));
+    }
+
+    void trustBoth(Attempt attempt) throws IOException {
+        Saved saved = requireSaved(attempt);
+        files.trust(List.of(new SharedSecrets(saved.old()), open(saved)));
+        load();
+    }
+
+    void trustOld(Attempt attempt) throws IOException {
+        files.trust(List.of(new SharedSecrets(requireSaved(attempt).old())));
+        load();
+    }
+
+    void signNew(Attempt attempt) throws IOException {
+        Saved saved = requireSaved(attempt);
+        files.signWith(open(saved), new SharedSecrets(saved.old()), config, clock.instant());
+        load();
+    }
+
+    void signOld(Attempt attempt) throws IOException {
+        Saved saved = requireSaved(attempt);
+        files.signWith(new SharedSecrets(saved.old()), open(saved), config, clock.instant());
+        load();
+    }
+
+    String signersDigest() throws IOException {
+        return files.signersDigest(clock.instant());
+    }
+
+    void check(Attempt attempt) throws IOException {
+        requireNoObstacle();
+        if (!signersDigest().equals(attempt.argument(RotationPlans.SIGNERS))) {
+            throw new TaskFailedException(
+                    "the servers sign with different keys; run `trireme certificates rotate-ca --force` first");
+        }
+        load();
+    }
+
+    void drop() throws IOException {
+        files.dropOld(clock.instant());
+        load();
+        Files.deleteIfExists(savedFile());
+    }
+
+    /** The file holds the old keys, and the key to the new ones. */
+    void deleteSaved(String operation) throws IOException {
+        if (findSaved(operation).isPresent()) {
+            Files.deleteIfExists(savedFile());
+        }
+    }
+
+    private void requireNoObstacle() throws IOException {
+        Optional<String> obstacle = findObstacle();
+        if (obstacle.isPresent()) {
+            throw new TaskFailedException(obstacle.get());
+        }
+    }
+
+    private void load() throws IOException {
+        Optional<String> rejection = reload.get();
+        if (rejection.isPresent()) {
+            throw new IOException(config.name() + " cannot use its new files: " + rejection.get());
+        }
+    }
+
+    private SharedSecrets open(Saved saved) throws TaskFailedException {
+        byte[] json =
+                store.findEnvelopes()
+                        .map(all -> all.servers().get(config.name()))
+                        .flatMap(envelope -> envelope.open(saved.recipient(), saved.operation()))
+                        .orElseThrow(
+                                () ->
+                                        new TaskFailedException(
+                                                "the store has no new keys that "
+                                                        + config.name()
+                                                        + " can open"));
+        return JsonMapper.shared().readValue(json, SharedSecrets.class);
+    }
+
+    private Saved requireSaved(Attempt attempt) throws IOException {
+        return findSaved(attempt.claim().operation())
+                .orElseThrow(
+                        () ->
+                                new TaskFailedException(
+                                        savedFile() + " is missing, or is of another rotation"));
+    }
+
+    private Optional<Saved> findSaved(String operation) throws IOException {
+        if (Files.notExists(savedFile())) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                            JsonMapper.shared()
+                                    .readValue(Files.readAllBytes(savedFile()), Saved.class))
+                    .filter(saved -> saved.operation().equals(operation));
+        } catch (JacksonException _) {
+            // The parser's message could quote a key.
+            throw new TaskFailedException(savedFile() + " is damaged; delete it, and start again");
+        }
+    }
+
+    private Path savedFile() {
+        return config.pkiDir().resolve(config.name() + "-rotation.key");
+    }
+}
