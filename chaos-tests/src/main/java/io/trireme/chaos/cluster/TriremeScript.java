@@ -70,7 +70,7 @@ public record TriremeScript(Path script, Map<String, String> environment) {
         }
     }
 
-    RunningCommand start(String... arguments) throws IOException {
+    public RunningCommand start(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(script.toString()));
         command.addAll(Arrays.asList(arguments));
         return RunningCommand.start(command, environment, "");

@@ -91,7 +91,7 @@ public record CaFiles(Path pkiDir) {
             files.put(name + ".key", next.keyText());
         }
         KeyPair tokens = CertificateAuthority.newRsaKeyPair();
-        files.put(TOKEN_KEY, PemFiles.privateKey(tokens.getPrivate()));
+        files.put(TOKEN_KEY, PemFiles.privateKey(tokens.getPrivate()) + ElectionSecret.pem(pkiDir));
         files.put(TOKEN_PUBLIC_KEYS, PemFiles.publicKey(tokens.getPublic()));
         return new SharedSecrets(files);
     }

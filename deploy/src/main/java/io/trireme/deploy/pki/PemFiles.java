@@ -105,7 +105,7 @@ final class PemFiles {
         DurableFile.write(file, pem.getBytes(StandardCharsets.UTF_8), secret);
     }
 
-    private static String block(String type, byte[] content) {
+    static String block(String type, byte[] content) {
         var text = new StringWriter();
         try (var writer = new PemWriter(text)) {
             writer.writeObject(new PemObject(type, content));

@@ -23,6 +23,7 @@ import io.trireme.deploy.operations.OperationLoops;
 import io.trireme.deploy.operations.Plan;
 import io.trireme.deploy.operations.Task;
 import io.trireme.deploy.pki.CaBundle;
+import io.trireme.store.Members;
 import io.trireme.store.Store;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -67,7 +68,13 @@ public final class CaRotation implements OperationKind, OperationLoops.Observer 
 
     public CaRotation(Parts parts) {
         this.parts = parts;
-        this.store = new RotationStore(parts.store());
+        this.store =
+                new RotationStore(
+                        parts.store(),
+                        () ->
+                                parts.store().members().all().stream()
+                                        .map(Members.Member::id)
+                                        .toList());
         this.server =
                 new ServerSteps(parts.config(), store, parts.certificates()::reload, parts.clock());
         this.cluster = new ClusterSteps(parts, store);

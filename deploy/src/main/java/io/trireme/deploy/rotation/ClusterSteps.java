@@ -23,8 +23,8 @@ record ClusterSteps(CaRotation.Parts parts, RotationStore store) {
     /** After this, the rotation goes on without a node, which the report then names. */
     private static final Duration RENEWAL_LIMIT = Duration.ofMinutes(3);
 
-    /** The command that watches the rotation has its old certificate until the end. */
-    private static final Duration LAST_POLLS = Duration.ofSeconds(3);
+    /** The watching command and the runners poll with the old admin certificate until the end. */
+    private static final Duration LAST_POLLS = Duration.ofSeconds(5);
 
     private static final int NAMED_MAX = 5;
 

@@ -72,10 +72,9 @@ public final class RotationPlans {
 
     /** An undo that must follow a whole phase belongs to the step before that phase. */
     private Plan rotate() {
+        forEachServer(name -> checkRunner(name).undoneBy(kubeconfig(name)));
         forEachServer(
-                name ->
-                        Step.of("check and save the keys of " + name, onServer(name, PREPARE))
-                                .undoneBy(kubeconfig(name)));
+                name -> Step.of("check and save the keys of " + name, onServer(name, PREPARE)));
         steps.add(
                 Step.of("create new CAs and a new service account key", inCluster(GENERATE))
                         .undoneBy(inCluster(PUBLISH)));
@@ -111,6 +110,7 @@ public final class RotationPlans {
     }
 
     private Plan finish(String signers) {
+        forEachServer(RotationPlans::checkRunner);
         forEachServer(
                 name ->
                         Step.of(
@@ -138,6 +138,11 @@ public final class RotationPlans {
                 List.of(
                         "Every certificate and token of the old keys is rejected afterwards, also of other CAs in the bundles.",
                         "Take a backup afterwards: the secrets beside older ones hold the old CAs."));
+    }
+
+    /** A machine without a runner declines this before anything has changed. */
+    private static Step checkRunner(String name) {
+        return Step.of("check that " + name + " can run tasks on its machine", kubeconfig(name));
     }
 
     private void forEachServer(Function<String, Step> step) {

@@ -6,7 +6,6 @@ import io.trireme.store.Compare;
 import io.trireme.store.Consistency;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
-import io.trireme.store.Members;
 import io.trireme.store.Operation.Put;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
@@ -21,9 +20,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The rotation's keys in the store. Each is a record as JSON, and names the rotation it is of. */
-record RotationStore(Store store) {
+record RotationStore(Store store, Supplier<List<String>> members) {
     private static final String PREFIX = "/trireme/rotation/";
 
     /** A server's public key for the {@link Envelopes} of one operation. */
@@ -105,7 +105,7 @@ record RotationStore(Store store) {
     }
 
     List<String> servers() {
-        return store.members().all().stream().map(Members.Member::id).toList();
+        return members.get();
     }
 
     void deleteAll() {

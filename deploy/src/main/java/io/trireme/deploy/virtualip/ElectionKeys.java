@@ -1,12 +1,10 @@
 package io.trireme.deploy.virtualip;
 
-import io.trireme.api.pem.Pem;
 import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.ClusterPki;
+import io.trireme.deploy.pki.ElectionSecret;
 import io.trireme.node.announce.ElectionKey;
 
 import java.io.IOException;
-import java.nio.file.Files;
 
 /** The keys of the two elections. Agents get only the second, so they have no say in the first. */
 final class ElectionKeys {
@@ -21,7 +19,6 @@ final class ElectionKeys {
     }
 
     private static ElectionKey derive(ServerConfig config, String purpose) throws IOException {
-        byte[] file = Files.readAllBytes(ClusterPki.tokenKey(config.pkiDir()));
-        return ElectionKey.derive(Pem.privateKey(file).getEncoded(), purpose);
+        return ElectionKey.derive(ElectionSecret.read(config.pkiDir()), purpose);
     }
 }

@@ -1,0 +1,61 @@
+package io.trireme.deploy.host.rotation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.deploy.join.KubeconfigText;
+import io.trireme.deploy.pki.ClusterPki;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+
+final class KubeconfigRenewalTest {
+    @TempDir private Path directory;
+
+    private ClusterPki.ClientFiles admin(String cluster) throws IOException {
+        return ClusterPki.openOrCreate(directory.resolve(cluster), Instant.now()).issueAdmin();
+    }
+
+    private static String text(ClusterPki.ClientFiles admin) throws IOException {
+        return new KubeconfigText("https://edited.example:6443", Files.readAllBytes(admin.ca()))
+                .withCertificate(
+                        "trireme-admin",
+                        Files.readAllBytes(admin.certificate()),
+                        Files.readAllBytes(admin.key()));
+    }
+
+    @Test
+    void credentialsAreReplacedAndEditsStay() throws IOException {
+        var admin = admin("a");
+        Path file =
+                Files.writeString(
+                        directory.resolve("config"), "\uFEFF" + text(admin).replace("\n", "\r\n"));
+        Files.writeString(
+                admin.ca(), Files.readString(admin("b").ca()) + Files.readString(admin.ca()));
+        Files.delete(admin.certificate());
+
+        assertTrue(KubeconfigRenewal.renew(file, admin("a")));
+
+        assertEquals(text(admin).replace("\n", "\r\n"), Files.readString(file));
+    }
+
+    @Test
+    void fileOfAnotherClusterOrWithMoreUsersIsLeftAlone() throws IOException {
+        var admin = admin("a");
+        for (String other :
+                List.of(text(admin("b")), text(admin) + "client-key-data: AAAA\n", "")) {
+            Path file = Files.writeString(directory.resolve("config"), other);
+
+            assertFalse(KubeconfigRenewal.renew(file, admin));
+
+            assertEquals(other, Files.readString(file));
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.trireme.deploy.rotation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.deploy.operations.OperationSimulation;
+import io.trireme.deploy.operations.Plan;
+import io.trireme.deploy.operations.Progress.Phase;
+import io.trireme.deploy.operations.Task;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Set;
+
+final class RotationPlansTest {
+    private final Plan rotation = RotationPlans.rotate(OperationSimulation.cluster());
+    private final Plan finish = RotationPlans.finish(OperationSimulation.cluster(), "keys");
+
+    @Test
+    void rotationEndsFinishedOrUndoneThroughKills() throws Exception {
+        assertEquals(
+                Set.of(Phase.FINISHED, Phase.UNDONE), OperationSimulation.check(rotation).keySet());
+    }
+
+    @Test
+    void finishEndsFinishedOrUndoneThroughKills() throws Exception {
+        assertEquals(
+                Set.of(Phase.FINISHED, Phase.UNDONE), OperationSimulation.check(finish).keySet());
+    }
+
+    @Test
+    void rotationStopsNoServerAndCanAlwaysBeUndone() {
+        assertTrue(
+                rotation.steps().stream()
+                        .noneMatch(step -> step.irreversible() || step.task().stopsServer()));
+    }
+
+    @Test
+    void undoMovesTheNodesBackBeforeTheNewCaIsDistrusted() {
+        assertEquals(
+                List.of(
+                        RotationPlans.SIGN_OLD,
+                        RotationPlans.AWAIT_NODES,
+                        RotationPlans.TRUST_OLD,
+                        RotationPlans.PUBLISH,
+                        RotationPlans.KUBECONFIG),
+                rotation.steps().reversed().stream()
+                        .flatMap(step -> step.undo().stream())
+                        .map(Task::action)
+                        .distinct()
+                        .toList());
+    }
+}
