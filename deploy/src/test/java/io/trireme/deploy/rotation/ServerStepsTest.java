@@ -1,7 +1,5 @@
 package io.trireme.deploy.rotation;
 
-import io.trireme.deploy.pki.RequestSigner;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,7 +10,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trireme.api.io.SslContexts;
 import io.trireme.api.pem.Pem;
 import io.trireme.apiserver.tokens.TokenKeys;
-import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.operations.Attempt;
 import io.trireme.deploy.operations.Task;
@@ -25,6 +22,7 @@ import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.Credential;
 import io.trireme.deploy.pki.ElectionSecret;
 import io.trireme.deploy.pki.Envelope;
+import io.trireme.deploy.pki.RequestSigner;
 import io.trireme.deploy.pki.SharedSecrets;
 import io.trireme.deploy.server.TokenSigning;
 import io.trireme.node.announce.ElectionKey;
@@ -63,7 +61,7 @@ final class ServerStepsTest {
     private final InMemoryStore memory = new InMemoryStore();
     private final RotationStore store = new RotationStore(memory, () -> NAMES);
     private Map<String, String> arguments = Map.of();
-private String operation = "first";
+    private String operation = "first";
     private Instant now = Instant.now().minusSeconds(60);
 
     private interface Work {
@@ -112,33 +110,33 @@ private String operation = "first";
 
     private void on(String server, Work work) throws IOException {
         var steps = new ServerSteps(config(server), store, Optional::empty, () -> now);
-        var task =
-                Task.of(
-                        Task.Place.SERVER,
-                        server,
-                        "",
-                        arguments);
+        var task = Task.of(Task.Place.SERVER, server, "", arguments);
         work.run(steps, new Attempt(new TaskSource.Claim(operation, 1, 1, task), null));
     }
 
-    private void everywhere(Work work) throws IOException { for (String server : NAMES) { on(server, work); } }
+    private void everywhere(Work work) throws IOException {
+        for (String server : NAMES) {
+            on(server, work);
+        }
+    }
 
-/** Runs a phase with a repeated step. The servers must accept each other halfway. */
-private void phase(Work work) throws IOException {
- on("a", work);
- on("a", work);
- assertTrue(accepts("a", "b") && accepts("b", "a"));
- on("b", work);
-}
+    /** Runs a phase with a repeated step. The servers must accept each other halfway. */
+    private void phase(Work work) throws IOException {
+        on("a", work);
+        on("a", work);
+        assertTrue(accepts("a", "b") && accepts("b", "a"));
+        on("b", work);
+    }
 
     private void check(String server) throws IOException {
- arguments = Map.of(RotationPlans.SIGNERS, new CaFiles(pki("a")).signersDigest(now));
- on(server, ServerSteps::check);
-}
+        arguments = Map.of(RotationPlans.SIGNERS, new CaFiles(pki("a")).signersDigest(now));
+        on(server, ServerSteps::check);
+    }
 
-private void trustBoth() throws Exception {
+    private void trustBoth() throws Exception {
         everywhere(ServerSteps::prepare);
-        on("a", ServerSteps::generate); everywhere(ServerSteps::trustBoth);
+        on("a", ServerSteps::generate);
+        everywhere(ServerSteps::trustBoth);
     }
 
     private void rotate() throws Exception {
@@ -188,16 +186,16 @@ private void trustBoth() throws Exception {
     void finishRejectsAllOldKeysWhileOldClientsStillVerifyTheServers() throws Exception {
         List<Credential> old = credentials("b");
         Path oldTokenKey = Files.copy(ClusterPki.tokenKey(pki("b")), directory.resolve("old.key"));
-everywhere(ServerSteps::prepare);
-on("a", ServerSteps::generate);
-phase(ServerSteps::trustBoth);
-// A server that has just become the leader repeats the step.
-on("b", ServerSteps::generate);
-phase(ServerSteps::signNew);
+        everywhere(ServerSteps::prepare);
+        on("a", ServerSteps::generate);
+        phase(ServerSteps::trustBoth);
+        // A server that has just become the leader repeats the step.
+        on("b", ServerSteps::generate);
+        phase(ServerSteps::signNew);
         assertTrue(CaBundle.awaitsFinish(pki("b")) && CaBundle.read(pki("b"), now).awaitsFinish());
 
         check("b");
-phase((steps, _) -> steps.drop());
+        phase((steps, _) -> steps.drop());
 
         List<Credential> current = credentials("b");
         for (int i = 0; i < old.size(); i++) {
@@ -233,7 +231,8 @@ phase((steps, _) -> steps.drop());
         SharedSecrets before = SharedSecrets.read(pki("b"));
         rotate();
 
-        phase(ServerSteps::signOld); phase(ServerSteps::trustOld);
+        phase(ServerSteps::signOld);
+        phase(ServerSteps::trustOld);
 
         assertEquals(before, SharedSecrets.read(pki("b")));
         assertFalse(CaBundle.awaitsFinish(pki("b")));
@@ -253,7 +252,8 @@ phase((steps, _) -> steps.drop());
     }
 
     @Test
-    void storeHoldsNoNewPrivateKeyAndOnlyTheRecipientOpensItsEnvelope() throws Exception { trustBoth();
+    void storeHoldsNoNewPrivateKeyAndOnlyTheRecipientOpensItsEnvelope() throws Exception {
+        trustBoth();
 
         var found =
                 (RangeOutcome.Found)
@@ -281,8 +281,10 @@ phase((steps, _) -> steps.drop());
             Map<String, String> before = SharedSecrets.read(pki("a")).files();
             on("a", work);
             for (var file : SharedSecrets.read(pki("a")).files().entrySet()) {
-                if (file.getValue().equals(before.get(file.getKey()))) { continue; }
-Files.writeString(pki("a").resolve(file.getKey()), before.get(file.getKey()));
+                if (file.getValue().equals(before.get(file.getKey()))) {
+                    continue;
+                }
+                Files.writeString(pki("a").resolve(file.getKey()), before.get(file.getKey()));
                 assertStarts(config("a"));
                 Files.writeString(pki("a").resolve(file.getKey()), file.getValue());
             }
@@ -295,7 +297,7 @@ Files.writeString(pki("a").resolve(file.getKey()), before.get(file.getKey()));
         }
         var _ = TokenSigning.of(config);
         assertTrue(RequestSigner.find(config.pkiDir(), now).isPresent());
-        }
+    }
 
     @Test
     void finishIsRejectedWhileServersSignWithDifferentKeys() throws Exception {
@@ -303,7 +305,7 @@ Files.writeString(pki("a").resolve(file.getKey()), before.get(file.getKey()));
         on("a", ServerSteps::signNew);
 
         check("a");
-assertFails("different keys", ServerSteps::check);
+        assertFails("different keys", ServerSteps::check);
     }
 
     @Test
