@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 
 import javax.security.auth.x500.X500Principal;
 
@@ -39,6 +40,18 @@ final class ClientCertificatesTest {
     @Test
     void certificateWithoutACommonNameNamesNobody() {
         assertEquals(Optional.empty(), ClientCertificates.userOf(new X500Principal("O=dev")));
+    }
+
+    @Test
+    void verifiedCertificateIsRejectedOnceItsCaIsDropped() {
+        var cas = new AtomicReference<>(List.of(pki.certificate()));
+        var changing = new ClientCertificates(cas::get);
+        var joe = pki.client("CN=joe").certificate();
+        assertEquals("joe", changing.find(joe, Instant.now()).orElseThrow().name());
+
+        cas.set(List.of(new TestPki("CN=next").certificate()));
+
+        assertEquals(Optional.empty(), changing.find(joe, Instant.now()));
     }
 
     @Test

@@ -101,6 +101,19 @@ final class ServiceAccountTokensTest {
     }
 
     @Test
+    void verifiedTokenIsRejectedOnceItsKeyIsReplaced() {
+        var tokens = tokens(RSA);
+        String old = tokens.issuer().sign(PLAIN);
+        assertInstanceOf(TokenVerdict.Accepted.class, tokens.authenticate(old, API));
+
+        tokens.issuer().keys().replace(TokenKeys.of(EC));
+
+        assertInstanceOf(TokenVerdict.Refused.class, tokens.authenticate(old, API));
+        assertInstanceOf(
+                TokenVerdict.Accepted.class, tokens.authenticate(tokens.issuer().sign(PLAIN), API));
+    }
+
+    @Test
     void tokenOfAPodSaysPodAndNode() {
         var user = assertInstanceOf(TokenVerdict.Accepted.class, verdict(claims(POD, NODE))).user();
         assertEquals("system:serviceaccount:a:sa", user.name());

@@ -43,22 +43,12 @@ public record CaBundle(
                 cross.stream().anyMatch(one -> ClusterTrust.isSignedBy(one, cas)));
     }
 
-    /** As the component, by the files alone: it works with an expired CA, and without its key. */
+    /** As the component, also if the CA has expired; false without its key. */
     public static boolean awaitsFinish(Path pkiDir) throws IOException {
-        var admin = CertificateFiles.of(pkiDir, "admin").certificate();
-        var ca = CertificateFiles.of(pkiDir, "ca").certificate();
-        if (!Files.exists(admin) || !Files.exists(ca)) {
-            return false;
-        }
-        List<X509Certificate> cas = PemFiles.readCertificates(ca);
-        // The cross certificate has the key of the new CA, and the signature of the old.
-        return PemFiles.readCertificates(admin).stream()
-                .skip(1)
-                .anyMatch(
-                        link ->
-                                link.getPublicKey().equals(cas.getFirst().getPublicKey())
-                                        && ClusterTrust.isSignedBy(
-                                                link, cas.subList(1, cas.size())));
+        var files = CertificateFiles.of(pkiDir, "ca");
+        return files.exist()
+                && Files.isReadable(files.key())
+                && read(pkiDir, Instant.EPOCH).awaitsFinish();
     }
 
     /** The signer's certificate; empty text without one. */

@@ -33,12 +33,12 @@ import io.trireme.store.RangeRequest;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -57,6 +57,7 @@ import java.util.stream.Collectors;
 final class ServerStepsTest {
     private static final List<String> NAMES = List.of("a", "b");
 
+    @TempDir private static Path template;
     @TempDir private Path directory;
     private final InMemoryStore memory = new InMemoryStore();
     private final RotationStore store = new RotationStore(memory, () -> NAMES);
@@ -68,10 +69,17 @@ final class ServerStepsTest {
         void run(ServerSteps steps, Attempt attempt) throws IOException;
     }
 
+    /** Without the administrator, whose RSA key is slow to generate. */
+    @BeforeAll
+    static void createSecrets() throws IOException {
+        ClusterPki.openOrCreate(template, Instant.now()).issueServer("a", List.of());
+    }
+
     @BeforeEach
     void install() throws IOException {
-        ClusterPki.openOrCreate(pki("a"), now).issueServer("a", List.of());
-        NAMES.forEach(name -> join(name, "a"));
+        for (String name : NAMES) {
+            join(name, template);
+        }
     }
 
     @AfterEach
@@ -83,13 +91,9 @@ final class ServerStepsTest {
         return directory.resolve(server);
     }
 
-    private void join(String server, String through) {
-        try {
-            SharedSecrets.read(pki(through)).write(pki(server));
-            ClusterPki.issueMachine(pki(server), server, List.of(), now);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private void join(String server, Path through) throws IOException {
+        SharedSecrets.read(through).write(pki(server));
+        ClusterPki.openOrCreate(pki(server), now).issueServer(server, List.of());
     }
 
     private ServerConfig config(String server) throws IOException {
@@ -192,7 +196,7 @@ final class ServerStepsTest {
         // A server that has just become the leader repeats the step.
         on("b", ServerSteps::generate);
         phase(ServerSteps::signNew);
-        assertTrue(CaBundle.awaitsFinish(pki("b")) && CaBundle.read(pki("b"), now).awaitsFinish());
+        assertTrue(CaBundle.awaitsFinish(pki("b")));
 
         check("b");
         phase((steps, _) -> steps.drop());
@@ -205,7 +209,7 @@ final class ServerStepsTest {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> TokenKeys.read(oldTokenKey, ClusterPki.tokenPublicKeys(pki("b"))));
-        assertFalse(CaBundle.awaitsFinish(pki("b")) || CaBundle.read(pki("b"), now).awaitsFinish());
+        assertFalse(CaBundle.awaitsFinish(pki("b")));
         assertFalse(Files.exists(pki("b").resolve("b-rotation.key")));
         assertEquals(SharedSecrets.read(pki("a")), SharedSecrets.read(pki("b")));
     }
@@ -242,7 +246,7 @@ final class ServerStepsTest {
     void serverThatJoinsBeforeTheFinishCanFinish() throws Exception {
         List<X509Certificate> oldCas = credentials("a").getFirst().cas();
         rotate();
-        join("c", "b");
+        join("c", pki("b"));
 
         check("c");
         on("c", (steps, _) -> steps.drop());
