@@ -132,7 +132,14 @@ final class CaRotationIT {
     }
 
     private static Result rotate(RunningCluster cluster, String... options) throws Exception {
-        return cluster.trireme("certificates rotate-ca --yes", options);
+        long start = System.nanoTime();
+        Result result = cluster.trireme("certificates rotate-ca --yes", options);
+        System.out.printf(
+                "%s%safter %d s%n",
+                result.out(),
+                result.err(),
+                Duration.ofNanos(System.nanoTime() - start).toSeconds());
+        return result;
     }
 
     private static List<X509Certificate> read(Path file) throws IOException {

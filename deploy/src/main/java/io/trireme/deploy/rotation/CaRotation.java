@@ -153,7 +153,10 @@ public final class CaRotation implements OperationKind, OperationLoops.Observer 
         if (own.isPresent() && !own.get().active() && !own.get().header().id().equals(cleaned)) {
             deleteSavedKeys(own.get());
         }
-        users.sync(bundle().awaitsFinish() ? findPending() : Optional.empty());
+        boolean rotating =
+                own.filter(one -> one.active() && RotationPlans.isFirstHalf(one.plan()))
+                        .isPresent();
+        users.sync(bundle().awaitsFinish() && !rotating ? findPending() : Optional.empty());
     }
 
     /** Nothing undoes an operation that has ended, so the old keys need not stay on the disk. */
@@ -172,7 +175,7 @@ public final class CaRotation implements OperationKind, OperationLoops.Observer 
                 .or(
                         () ->
                                 bundle.findCreation()
-                                        .filter(_ -> bundle.awaitsFinish() && action.isEmpty())
+                                        .filter(_ -> bundle.awaitsFinish())
                                         .map(
                                                 created ->
                                                         new RotationStore.Pending(

@@ -45,9 +45,11 @@ public final class RotationPlans {
     /** An argument: the digest of the keys that must be signing. */
     static final String SIGNERS = "signers";
 
-    /** While these run, all servers have the same files. */
-    static final Set<String> SETTLED =
-            Set.of(AWAIT_NODES, BEGIN_COUNTING, KUBECONFIG, Restarts.SERVER, FORGET);
+    /**
+     * Nodes may follow while these run: all servers have the same files, and after a drop none has
+     * a connection to a kubelet with its old certificate.
+     */
+    static final Set<String> SETTLED = Set.of(AWAIT_NODES, BEGIN_COUNTING, FORGET);
 
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(15);
 
@@ -64,6 +66,10 @@ public final class RotationPlans {
 
     static Plan rotate(ClusterState cluster) {
         return new RotationPlans(cluster).rotate();
+    }
+
+    static boolean isFirstHalf(Plan plan) {
+        return plan.steps().getLast().task().action().equals(BEGIN_COUNTING);
     }
 
     static Plan finish(ClusterState cluster, String signers) {

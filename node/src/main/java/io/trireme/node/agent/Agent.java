@@ -82,7 +82,7 @@ public final class Agent implements AutoCloseable {
     private final List<HealthTracker> networkParts = new ArrayList<>();
     private final List<Consumer<Set<String>>> suspectListeners = new ArrayList<>();
     private Optional<ClusterDns> dnsServer = Optional.empty();
-    private final List<CertificateRotation> certificates = new ArrayList<>();
+    private TrustFollower trust;
     private DataDirectory directory;
     private ClusterConnection cluster;
     private NodeContext node;
@@ -155,7 +155,7 @@ public final class Agent implements AutoCloseable {
                         clock,
                         random,
                         metrics);
-        certificates.add(cluster.rotation());
+        trust = add(TrustFollower.start(node, cluster.trust(), cluster.rotation()));
     }
 
     private void startParts() throws IOException, InterruptedException {
@@ -203,7 +203,7 @@ public final class Agent implements AutoCloseable {
             startKubelet(clusterDns, PodRangeGate.open(gate, ipam, node));
         }
         offline.follow(node.informers(), kubeletPods);
-        add(TrustFollower.start(node, cluster.trust(), certificates, kubeletPods.isPresent()));
+
         log.atInfo()
                 .addKeyValue("node", config.nodeName())
                 .addKeyValue("address", config.nodeAddress().getHostAddress())
@@ -288,7 +288,7 @@ public final class Agent implements AutoCloseable {
                         node));
         var certificate =
                 add(ServingCertificate.open(node, directory, cluster.servers(), cluster.trust()));
-        certificates.add(certificate.rotation());
+        trust.addServingCertificate(certificate.rotation());
         var bind = new InetSocketAddress(config.nodeAddress(), settings.port());
         try {
             add(

@@ -42,8 +42,8 @@ final class TrustFollower implements AutoCloseable {
 
     private final NodeContext node;
     private final TrustStore store;
-    private final List<CertificateRotation> certificates;
-    private final boolean ownsNode;
+    private final CertificateRotation client;
+    private volatile Optional<CertificateRotation> serving = Optional.empty();
     private final RestartingThread thread = new RestartingThread("cluster-trust", this::run);
 
     // Owned by the thread.
@@ -52,28 +52,23 @@ final class TrustFollower implements AutoCloseable {
     private String problem = "";
     private int renewalPolls;
 
-    private TrustFollower(
-            NodeContext node,
-            TrustStore store,
-            List<CertificateRotation> certificates,
-            boolean ownsNode) {
+    private TrustFollower(NodeContext node, TrustStore store, CertificateRotation client) {
         this.node = node;
         this.store = store;
-        this.certificates = List.copyOf(certificates);
-        this.ownsNode = ownsNode;
+        this.client = client;
     }
 
-    /**
-     * @param ownsNode false beside another kubelet, for whose certificates the agent cannot speak
-     */
-    static TrustFollower start(
-            NodeContext node,
-            TrustStore store,
-            List<CertificateRotation> certificates,
-            boolean ownsNode) {
-        var follower = new TrustFollower(node, store, certificates, ownsNode);
+    /** Start it before the parts: they may wait for an API that rejects the node's certificate. */
+    static TrustFollower start(NodeContext node, TrustStore store, CertificateRotation client) {
+        var follower = new TrustFollower(node, store, client);
         follower.thread.start();
         return follower;
+    }
+
+    /** Without this call nothing is recorded: the Node may belong to another kubelet. */
+    void addServingCertificate(CertificateRotation certificate) {
+        serving = Optional.of(certificate);
+        certificate.trustChanged();
     }
 
     private void run() throws InterruptedException {
@@ -117,8 +112,10 @@ final class TrustFollower implements AutoCloseable {
         if (!applied.equals(Optional.of(trust))) {
             apply(trust);
         }
-        boolean renewing = certificates.stream().anyMatch(CertificateRotation::isOutdated);
-        if (ownsNode && (trust.rotated() || !reported.isEmpty())) {
+        Optional<CertificateRotation> own = serving;
+        boolean renewing =
+                client.isOutdated() || own.filter(CertificateRotation::isOutdated).isPresent();
+        if (own.isPresent() && (trust.rotated() || !reported.isEmpty())) {
             report(renewing ? ClusterTrust.RENEWING : trust.digest());
         }
         return renewing && renewalPolls++ < RENEWAL_POLLS_MAX ? RENEWAL_POLL : POLL;
@@ -133,14 +130,15 @@ final class TrustFollower implements AutoCloseable {
                     .log("cluster CAs changed");
         }
         node.tokenKey().set(trust.tokenKeyId());
-        certificates.forEach(CertificateRotation::trustChanged);
+        client.trustChanged();
+        serving.ifPresent(CertificateRotation::trustChanged);
         applied = Optional.of(trust);
         renewalPolls = 0;
     }
 
     /** A node with a rejected certificate cannot write, and its renewal says why. */
     private void report(String state) throws InterruptedException {
-        if (!state.equals(reported) && !certificates.getFirst().isDropped()) {
+        if (!state.equals(reported) && !client.isDropped()) {
             var _ =
                     node.client()
                             .resource(Node.class)
