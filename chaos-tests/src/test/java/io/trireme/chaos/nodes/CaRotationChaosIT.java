@@ -154,7 +154,7 @@ final class CaRotationChaosIT {
         try (var workload = Workload.start(cluster.endpoints(), "default", name);
                 var command = cluster.start("certificates rotate-ca --yes", options)) {
             long started = System.nanoTime();
-            String out = command.await(LIMIT).requireSuccess().out();
+            String out = command.await(LIMIT).requireSuccess().out().strip();
             System.out.printf(
                     "%s%s took %d s; longest write pause: %d ms%n",
                     out,
@@ -215,7 +215,7 @@ final class CaRotationChaosIT {
     }
 
     private static String get(Kubectl kubectl, String object, String path) throws Exception {
-        return kubectl.run("get", object, "-o", "jsonpath=" + path).requireSuccess().out();
+        return kubectl.run("get", object, "-o", "jsonpath=" + path).requireSuccess().out().strip();
     }
 
     /** Calls the API as a pod does that has read these files. */

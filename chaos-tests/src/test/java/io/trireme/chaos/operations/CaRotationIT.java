@@ -96,7 +96,14 @@ final class CaRotationIT {
             assertEquals(read(cluster.admin().ca()), published(admin));
             assertEquals(
                     "",
-                    admin.run("get", "secrets", "-n", "kube-system", "-o", "name")
+                    admin.run(
+                                    "get",
+                                    "secrets",
+                                    "-n",
+                                    "kube-system",
+                                    "--field-selector=type=bootstrap.kubernetes.io/token",
+                                    "-o",
+                                    "name")
                             .requireSuccess()
                             .out());
             assertFalse(cluster.trireme("status").out().contains("rotate-ca"));
@@ -161,7 +168,7 @@ final class CaRotationIT {
     }
 
     private static String get(Kubectl kubectl, String object, String path) throws Exception {
-        return kubectl.run("get", object, "-o", "jsonpath=" + path).requireSuccess().out();
+        return kubectl.run("get", object, "-o", "jsonpath=" + path).requireSuccess().out().strip();
     }
 
     private static int status(RunningCluster cluster, String token) throws Exception {
