@@ -10,6 +10,7 @@ import io.trireme.api.schema.SchemaCatalog;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
+import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.QueryParameters;
 import io.trireme.apiserver.audit.Auditor;
 import io.trireme.apiserver.chain.BearerTokens;
@@ -394,6 +395,14 @@ public final class TestRegistry implements AutoCloseable {
         chain.close();
         api.close();
         return wire.isPresent() ? over(store).overWire() : over(store);
+    }
+
+    public Store backingStore() {
+        return store;
+    }
+
+    public ObjectReader objects() {
+        return api.reader();
     }
 
     @Override
