@@ -4,6 +4,7 @@ import io.trireme.deploy.host.Host;
 import io.trireme.deploy.host.HostExtension;
 import io.trireme.deploy.host.Runner;
 import io.trireme.deploy.host.settings.SettingsRestart;
+import io.trireme.deploy.host.rotation.KubeconfigRenewal;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,6 +36,7 @@ final class RunTasksCommand implements Callable<Integer> {
     private static List<HostExtension> extensions(Host host) {
         var extensions = new ArrayList<HostExtension>();
         extensions.add(new SettingsRestart(host));
+        extensions.add(new KubeconfigRenewal(host));
         return extensions;
     }
 }

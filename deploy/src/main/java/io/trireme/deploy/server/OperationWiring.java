@@ -19,6 +19,7 @@ import io.trireme.deploy.operations.Operations;
 import io.trireme.deploy.operations.RunnerStarter;
 import io.trireme.deploy.operations.TaskNotifier;
 import io.trireme.deploy.restart.RestartKind;
+import io.trireme.deploy.rotation.CaRotation;
 import io.trireme.deploy.status.ClusterMonitor;
 import io.trireme.store.ratis.RatisStore;
 
@@ -42,6 +43,7 @@ final class OperationWiring {
     private final Parts parts;
     private final Operations operations;
     private final Addons addons;
+    private final CaRotation rotation;
     private final List<OperationLoops.Observer> observers = new ArrayList<>();
     private final List<UnaryOperator<ApiHandler>> routes = new ArrayList<>();
 
@@ -69,6 +71,22 @@ final class OperationWiring {
         var kinds = new ArrayList<OperationKind>();
         kinds.add(new RestartKind(runners.isLocal(), parts.admin()));
         settings.register(parts, this::findOperation, kinds, routes);
+        rotation =
+                new CaRotation(
+                        new CaRotation.Parts(
+                                parts.config(),
+                                parts.store(),
+                                parts.certificates(),
+                                parts.resources().reader(),
+                                parts.admin(),
+                                parts.clock()));
+        kinds.add(rotation);
+        observers.add(rotation);
+        routes.add(rotation::before);
+        parts.monitor().extendDocuments(rotation::describe);
+        parts.resources()
+                .tokens()
+                .ifPresent(tokens -> tokens.observeOldKeys(rotation::sawOldToken));
         operations =
                 new Operations(
                         parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
@@ -94,6 +112,10 @@ final class OperationWiring {
 
     private Optional<Operation> findOperation() {
         return operations.find();
+    }
+
+    CaRotation rotation() {
+        return rotation;
     }
 
     private void describe(ObjectNode cluster) {
