@@ -162,6 +162,7 @@ described=$("$work/tree/bin/trireme" --version)
 { read -r _ version _ && read -r _ commit; } <<<"$described"
 # The time orders two builds of one version.
 build=$(date -u +%Y%m%d%H%M%S).$commit
+"$work/tree/bin/trireme" upgrade describe-build "$build" >"$work/tree/lib/build.properties"
 name=trireme-$version-linux-$architecture
 mv "$work/tree" "$work/$name"
 add_manual "$work/$name"

@@ -11,7 +11,7 @@ Release: %{trireme_release}
 Summary: Highly available Kubernetes with its store built in
 License: Apache-2.0
 AutoReqProv: no
-Requires: bash, libstdc++, shadow-utils, tar, containerd, containernetworking-plugins, nftables, conntrack-tools, iproute
+Requires: bash, libstdc++, shadow-utils, tar, cpio, containerd, containernetworking-plugins, nftables, conntrack-tools, iproute
 Recommends: busybox, iptables
 
 %description

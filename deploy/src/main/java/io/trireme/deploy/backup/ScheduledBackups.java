@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** A server's backup schedule and its metrics. The schedule continues across restarts. */
 public final class ScheduledBackups implements MetricSource, AutoCloseable {
@@ -37,6 +38,7 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
     private final BackupDirectory directory;
     private final InstantSource clock;
     private final AtomicLong failures = new AtomicLong();
+    private final ReentrantLock taking = new ReentrantLock();
 
     /** A platform thread, since a backup computes for seconds without blocking. */
     private final Thread thread = Thread.ofPlatform().daemon().name("backups").unstarted(this::run);
@@ -107,15 +109,28 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
 
     /** Takes a backup; returns the time until the next one. */
     Duration backUp() {
-        Instant now = clock.instant();
-        Path file;
         try {
-            file = task.run(now);
+            var _ = takeNow();
+            return interval;
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             failing = true;
             fail("backup failed", e);
             return shortPause();
         }
+    }
+
+    /** Takes a backup as the schedule does, also if that is off. Returns its file. */
+    public Path takeNow() throws IOException {
+        taking.lock();
+        try {
+            return take(clock.instant());
+        } finally {
+            taking.unlock();
+        }
+    }
+
+    private Path take(Instant now) throws IOException {
+        Path file = task.run(now);
         sealed = seal(file);
         lastSuccess = now;
         failing = false;
@@ -125,7 +140,7 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
         } catch (IOException | UncheckedIOException e) {
             fail("cannot delete old backups", e);
         }
-        return interval;
+        return file;
     }
 
     private boolean seal(Path backup) {

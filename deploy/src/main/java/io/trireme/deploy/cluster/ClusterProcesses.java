@@ -35,13 +35,11 @@ public final class ClusterProcesses {
     private final LocalCluster cluster;
     private final ClusterLayout layout;
     private final Path folder;
-    private final Path launcher;
 
-    ClusterProcesses(LocalCluster cluster, Path launcher) {
+    ClusterProcesses(LocalCluster cluster) {
         this.cluster = cluster;
         this.layout = cluster.layout();
         this.folder = cluster.folder();
-        this.launcher = launcher;
     }
 
     /** All processes by name, in the order in which they start. */
@@ -162,7 +160,7 @@ public final class ClusterProcesses {
 
     /** The command line of a server, the balancer or the hollow nodes. */
     public List<String> command(String name) {
-        var command = new ArrayList<>(List.of(launcher.toString()));
+        var command = new ArrayList<>(List.of(cluster.launcherOf(name).toString()));
         command.addAll(argumentsOf(name));
         return command;
     }

@@ -12,7 +12,9 @@ import io.trireme.ports.FreePorts;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
@@ -29,6 +31,12 @@ import java.util.stream.IntStream;
  * data, logs and process files.
  */
 public final class LocalCluster {
+    /** The directory of the builds of {@code upgrade apply}. A link names each machine's trial. */
+    public static final String BUILDS = "builds";
+
+    /** The link to the build of all other processes. */
+    public static final String CURRENT_BUILD = "current";
+
     private static final String LOOPBACK = "127.0.0.1";
     private static final String SERVICE_ADDRESS = "10.0.0.1";
     private static final int BALANCER_PORT = 6443;
@@ -273,9 +281,26 @@ public final class LocalCluster {
         return folder;
     }
 
-    /** The {@code trireme} script. */
+    /** The {@code trireme} script: that of the last upgrade, or else the caller's. */
     public Path launcher() {
-        return launcher;
+        return findLauncher(CURRENT_BUILD).orElse(launcher);
+    }
+
+    /** The script for a server or a real node, which an upgrade may be trying another build on. */
+    public Path launcherOf(String machine) {
+        return findLauncher(machine).orElseGet(this::launcher);
+    }
+
+    /** The link is resolved, so that a process keeps its build when the link moves. */
+    private Optional<Path> findLauncher(String link) {
+        try {
+            return Optional.of(
+                    folder.resolve(BUILDS).resolve(link).toRealPath().resolve("trireme"));
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The same cluster, whose processes another build starts. */
@@ -331,6 +356,6 @@ public final class LocalCluster {
     }
 
     public ClusterProcesses processes() {
-        return new ClusterProcesses(this, launcher);
+        return new ClusterProcesses(this);
     }
 }

@@ -5,6 +5,7 @@ import com.sun.security.auth.module.UnixSystem;
 import io.trireme.client.ApiClientException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.host.AgentHints;
+import io.trireme.deploy.upgrade.FactsPublisher;
 import io.trireme.node.agent.Agent;
 import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfigException;
@@ -44,6 +45,7 @@ public final class AgentCommand implements Callable<Integer> {
             requireRoot(config, new UnixSystem().getUid());
             var agent = Agent.open(config, InstantSource.system(), new SecureRandom());
             AgentHints.follow(agent.context(), config.dataDirectory());
+            FactsPublisher.start(agent.context(), config.dataDirectory());
             Foreground.run(agent);
             return 0;
         } catch (AgentConfigException e) {

@@ -3,6 +3,7 @@ package io.trireme.deploy.command;
 import io.trireme.deploy.host.Host;
 import io.trireme.deploy.host.HostExtension;
 import io.trireme.deploy.host.Runner;
+import io.trireme.deploy.host.upgrade.UpgradeExtension;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,8 +32,9 @@ final class RunTasksCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static List<HostExtension> extensions(@SuppressWarnings("unused") Host host) {
+    private static List<HostExtension> extensions(Host host) {
         var extensions = new ArrayList<HostExtension>();
+        extensions.add(new UpgradeExtension(host));
         return extensions;
     }
 }

@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 import javax.net.ssl.SSLContext;
 
@@ -101,6 +103,20 @@ final class RunningCluster {
                     return HttpTransportConfig.of(
                             servers, tls(ClusterPki.admin(AdminEndpoint.of(this).pkiDir())));
                 });
+    }
+
+    /** For each server by name, a connector of the administrator to that server alone. */
+    SortedMap<String, JsonClient.Connector> connectorsByServer()
+            throws IOException, InterruptedException {
+        SSLContext tls = tls(ClusterPki.admin(AdminEndpoint.of(this).pkiDir()));
+        var connectors = new TreeMap<String, JsonClient.Connector>();
+        try (var reader = statusReader(StatusReader.TIMEOUT)) {
+            for (var server : reader.read().servers()) {
+                var api = List.of(URI.create("https://" + server.apiAddress()));
+                connectors.put(server.name(), () -> HttpTransportConfig.of(api, tls));
+            }
+        }
+        return connectors;
     }
 
     /** A command line for the same cluster, to be shown to the user. */

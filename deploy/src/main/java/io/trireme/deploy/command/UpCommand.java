@@ -229,6 +229,15 @@ public final class UpCommand implements Callable<Integer> {
                             clock,
                             RandomGenerator.getDefault());
             line(out, "cluster", cluster.folder().toString());
+            if (!cluster.launcher().equals(place.launcher())) {
+                line(
+                        out,
+                        "build",
+                        "%s, as `upgrade apply` left it; to use this command's, run `down` and delete %s"
+                                .formatted(
+                                        cluster.launcher().getParent(),
+                                        cluster.folder().resolve(LocalCluster.BUILDS)));
+            }
             changeSettings(cluster, out);
             if (machinesOnly) {
                 containerd(cluster, out).startMachinesOnly();

@@ -6,6 +6,7 @@ import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.deploy.status.ServerStatus;
 import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.status.UpgradeCheck;
+import io.trireme.deploy.upgrade.Build;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,10 +27,10 @@ import java.util.SortedMap;
 @Command(
         name = "upgrade",
         description = {
-            "Checks and finishes a rolling upgrade.",
-            "Upgrade one server at a time. Each can be rolled back until the cluster version is",
-            "raised."
+            "Upgrades the cluster, or checks and finishes an upgrade by hand.",
+            "Each server can be rolled back until the cluster version is raised."
         },
+        subcommands = UpgradeApplyCommand.class,
         mixinStandardHelpOptions = true)
 public final class UpgradeCommand implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -40,6 +41,16 @@ public final class UpgradeCommand implements Runnable {
     @Override
     public void run() {
         spec.commandLine().usage(out());
+    }
+
+    RunningCluster cluster() {
+        return cluster;
+    }
+
+    @Command(name = "describe-build", hidden = true, description = "Prints build.properties.")
+    void describeBuild(@Parameters(paramLabel = "ID", defaultValue = "") String id) {
+        out().print(Build.own(id).properties());
+        out().flush();
     }
 
     @Command(

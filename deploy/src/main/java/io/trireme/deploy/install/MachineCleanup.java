@@ -32,6 +32,7 @@ record MachineCleanup(MachineFiles files, Services services, Consumer<String> pr
             MachineFiles.delete(path);
         }
         MachineFiles.delete(files.runnerState());
+        MachineFiles.delete(files.serverState().resolve("packages"));
         Files.deleteIfExists(files.serverTrigger());
         deleteLogs();
         Files.delete(files.installRecord());

@@ -180,7 +180,7 @@ final class LocalNode {
                 ClusterProcesses.agentOf(name),
                 Placement.onNode(daemons(), namespaces()),
                 List.of(
-                        cluster.launcher().toString(),
+                        cluster.launcherOf(name).toString(),
                         "agent",
                         "--server=" + servers,
                         "--token-file=" + TOKEN,

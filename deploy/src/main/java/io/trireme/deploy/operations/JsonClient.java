@@ -57,7 +57,24 @@ public final class JsonClient implements AutoCloseable {
                 type);
     }
 
+    /** Posts a body that need not be JSON, and returns the response's body as it is. */
+    public byte[] postBytes(String target, String contentType, byte[] body)
+            throws IOException, InterruptedException {
+        return call(
+                new ApiCall(
+                        "POST", target, new TreeMap<>(Map.of("content-type", contentType)), body));
+    }
+
     private <T> T call(ApiCall call, Class<T> type) throws IOException, InterruptedException {
+        try {
+            return JsonMapper.shared().readValue(call(call), type);
+        } catch (JacksonException e) {
+            throw new IOException(
+                    "the server's response cannot be read: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    private byte[] call(ApiCall call) throws IOException, InterruptedException {
         ApiResponse response;
         try {
             response = transport().call(call);
@@ -66,12 +83,7 @@ public final class JsonClient implements AutoCloseable {
             throw new IOException(e.getMessage(), e);
         }
         if (response.success()) {
-            try {
-                return JsonMapper.shared().readValue(response.body(), type);
-            } catch (JacksonException e) {
-                throw new IOException(
-                        "the server's response cannot be read: " + e.getOriginalMessage(), e);
-            }
+            return response.body();
         }
         int status = response.status();
         if (status >= 500 || status == 401 || status == 429) {

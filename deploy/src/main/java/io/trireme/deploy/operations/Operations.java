@@ -86,7 +86,8 @@ public final class Operations implements TaskSource {
                         current.get(), running ? "" : findObstacle(current.get()).orElse("")));
     }
 
-    Optional<Operation> findConfirmed() {
+    /** Like {@link #find}, and confirmed by a quorum. */
+    public Optional<Operation> findConfirmed() {
         return stored.read(Consistency.LINEARIZABLE).operation();
     }
 
@@ -164,7 +165,7 @@ public final class Operations implements TaskSource {
     /**
      * @throws ConfigException if no operation is active, or it cannot be undone
      */
-    void control(Control control, String user) {
+    public void control(Control control, String user) {
         Function<Transitions, Progress> change =
                 switch (control) {
                     case PAUSE -> Transitions::pause;

@@ -17,6 +17,7 @@ import io.trireme.deploy.operations.RunnerStarter;
 import io.trireme.deploy.operations.TaskNotifier;
 import io.trireme.deploy.restart.RestartKind;
 import io.trireme.deploy.status.ClusterMonitor;
+import io.trireme.deploy.upgrade.Upgrades;
 import io.trireme.store.ratis.RatisStore;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -63,6 +64,10 @@ final class OperationWiring {
                         parts.monitor()::findStopObstacle);
         var kinds = new ArrayList<OperationKind>();
         kinds.add(new RestartKind(runners.isLocal(), parts.admin()));
+        var upgrades =
+                new Upgrades(
+                        parts.config(), parts.store(), parts.backups(), parts.resources().reader());
+        kinds.addAll(upgrades.kinds());
         operations =
                 new Operations(
                         parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
@@ -75,6 +80,10 @@ final class OperationWiring {
                         parts.admin()));
         routes.add(new OperationRoutes(operations)::before);
         parts.monitor().extendDocuments(this::describe);
+        routes.add(upgrades.routes(operations));
+        observers.add(upgrades.observer(operations, cluster));
+        parts.monitor().extendDocuments(upgrades::describe);
+        parts.store().holdVersionWhile(() -> Upgrades.holdsVersion(operations.find()));
     }
 
     private void describe(ObjectNode cluster) {

@@ -64,6 +64,7 @@ import io.trireme.deploy.status.VersionMetrics;
 import io.trireme.deploy.store.StoreSettings;
 import io.trireme.deploy.virtualip.ApiVirtualIp;
 import io.trireme.deploy.virtualip.PoolRoute;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.etcd.EtcdConfig;
 import io.trireme.store.etcd.EtcdLimits;
@@ -139,6 +140,8 @@ public final class Server implements AutoCloseable {
 
         var store = parts.add(RatisStore.open(StoreSettings.of(config), metrics));
         fault = store.fault();
+        // Until the operations can say whether an upgrade is in progress.
+        store.holdVersionWhile(() -> store.clusterVersion().isAtLeast(ClusterVersion.OPERATIONS));
         var encryption = parts.add(new Encryption(config, store));
         var _ = encryption.fault().thenAccept(fault::complete);
         encryption.start();

@@ -75,6 +75,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 import javax.net.ssl.SSLException;
@@ -432,6 +433,11 @@ public final class RatisStore implements Store {
     public VersionOutcome raiseClusterVersion() {
         serving.require();
         return upgrade.finish();
+    }
+
+    /** Keeps the cluster version from rising by itself while this member leads and this holds. */
+    public void holdVersionWhile(BooleanSupplier condition) {
+        upgrade.holdWhile(condition);
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,6 +32,7 @@ final class VersionUpgrade {
     private final RaftMember member;
     private final Supplier<ClusterVersion> version;
     private final Function<Command, CommandOutcome> proposer;
+    private volatile BooleanSupplier held = () -> false;
 
     VersionUpgrade(
             RaftMember member,
@@ -55,6 +57,10 @@ final class VersionUpgrade {
                 onFault);
     }
 
+    void holdWhile(BooleanSupplier condition) {
+        held = condition;
+    }
+
     private void raiseIfDue(String self) {
         if (version.get().isAtLeast(ClusterVersion.CURRENT) || !member.leadership().leads()) {
             return;
@@ -66,7 +72,7 @@ final class VersionUpgrade {
             }
             List<Member> members = member.members().all();
             VersionPlan plan = askAll(members);
-            if (plan.isDue(version.get())) {
+            if (plan.isDue(version.get()) && !held.getAsBoolean()) {
                 raise(members, plan.target());
             }
         } catch (IOException | StoreException e) {

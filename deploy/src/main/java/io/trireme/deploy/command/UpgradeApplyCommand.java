@@ -1,0 +1,140 @@
+package io.trireme.deploy.command;
+
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.operations.JsonClient;
+import io.trireme.deploy.upgrade.MachineFacts;
+import io.trireme.deploy.upgrade.PackageInfo;
+import io.trireme.deploy.upgrade.Upgrade;
+import io.trireme.deploy.upgrade.UpgradeClient;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+
+/** Verifies a package, hands it to the servers, and starts the upgrade. */
+@Command(
+        name = "apply",
+        description = {
+            "Upgrades all machines to a package: servers and then agents, one at a time.",
+            "It takes a backup first. If a machine fails, all go back to their old build. The",
+            "package is installed and the cluster version raised only after all have passed."
+        },
+        mixinStandardHelpOptions = true)
+final class UpgradeApplyCommand implements Callable<Integer> {
+    /** An election must not undo an upgrade. */
+    private static final Duration ROLLBACK_MIN = Duration.ofSeconds(15);
+
+    private static final Duration ROLLBACK_MAX = Duration.ofHours(1);
+
+    @Spec private CommandSpec spec;
+    @ParentCommand private UpgradeCommand parent;
+    @Mixin private OperationOptions operation;
+
+    @Parameters(
+            paramLabel = "PACKAGE",
+            description =
+                    "a .deb, .rpm or .tar.gz; for a local cluster also a directory with a build")
+    private Path source;
+
+    @Option(
+            names = "--sha256",
+            paramLabel = "DIGEST",
+            description = "the digest that the package must have")
+    private Optional<String> sha256 = Optional.empty();
+
+    @Option(names = "--skip-check", description = "do not run `trireme check` on each machine")
+    private boolean skipCheck;
+
+    @Option(
+            names = "--rollback-after",
+            paramLabel = "DURATION",
+            converter = TimeoutOption.Converter.class,
+            description =
+                    "how long an upgraded server may fail to commit before it goes back by itself; four times as long while it starts (default: 30s)")
+    private Duration rollbackAfter = Duration.ofSeconds(30);
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (rollbackAfter.compareTo(ROLLBACK_MIN) < 0
+                || rollbackAfter.compareTo(ROLLBACK_MAX) > 0) {
+            throw new ConfigException("--rollback-after must be from 15s to 1h");
+        }
+        if (!Files.isDirectory(source)) {
+            return apply(source, PackageInfo.verify(source, sha256));
+        }
+        if (parent.cluster().serverFile().isPresent() || sha256.isPresent()) {
+            throw new ConfigException(
+                    source
+                            + " is a directory; only a local cluster takes one, and without --sha256");
+        }
+        Path packed = Files.createTempFile(parent.cluster().local().folder(), "build-", ".tar");
+        packed.toFile().deleteOnExit();
+        try {
+            return apply(packed, PackageInfo.pack(source, packed));
+        } finally {
+            Files.deleteIfExists(packed);
+        }
+    }
+
+    private int apply(Path file, PackageInfo info) throws IOException, InterruptedException {
+        SortedMap<String, JsonClient.Connector> servers = parent.cluster().connectorsByServer();
+        var facts = new TreeMap<String, MachineFacts>();
+        for (var server : servers.entrySet()) {
+            facts.put(server.getKey(), call(server, UpgradeClient::facts));
+        }
+        var upgrade = new Upgrade(info, rollbackAfter.toSeconds(), !skipCheck);
+        return operation.run(
+                parent.cluster(),
+                Upgrade.KIND,
+                upgrade.parameters(facts),
+                () -> upload(file, info, servers));
+    }
+
+    /** Every server gets the package, so that a machine can fetch it from any. */
+    private void upload(Path file, PackageInfo info, Map<String, JsonClient.Connector> servers)
+            throws IOException, InterruptedException {
+        PrintWriter out = spec.commandLine().getOut();
+        for (var server : servers.entrySet()) {
+            out.println("Uploading %d MiB to %s.".formatted(info.bytes() >> 20, server.getKey()));
+            out.flush();
+            var _ =
+                    call(
+                            server,
+                            client -> {
+                                client.upload(file, info);
+                                return info;
+                            });
+        }
+    }
+
+    private interface Request<T> {
+        T send(UpgradeClient client) throws IOException, InterruptedException;
+    }
+
+    private static <T> T call(Map.Entry<String, JsonClient.Connector> server, Request<T> request)
+            throws IOException, InterruptedException {
+        try (var client = new UpgradeClient(server.getValue())) {
+            return OperationWatch.retry(() -> request.send(client));
+        } catch (IOException e) {
+            throw new IOException(
+                    "%s: %s; an upgrade needs every server, and nothing was changed"
+                            .formatted(server.getKey(), e.getMessage()),
+                    e);
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package io.trireme.deploy.upgrade;
+
+import io.trireme.apiserver.ObjectReader;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.operations.ClusterState;
+import io.trireme.deploy.operations.Operation;
+import io.trireme.deploy.operations.OperationKind;
+import io.trireme.deploy.operations.Operations;
+import io.trireme.deploy.operations.Plan;
+import io.trireme.store.Bytes;
+import io.trireme.store.Compare;
+import io.trireme.store.Consistency;
+import io.trireme.store.KeyValue;
+import io.trireme.store.Operation.Put;
+import io.trireme.store.RangeOutcome;
+import io.trireme.store.RangeRequest;
+import io.trireme.store.Revision;
+import io.trireme.store.Store;
+import io.trireme.store.Transaction;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/** The operation for a worker that has returned, which the Raft leader starts by itself. */
+record CatchUp(Store store, ObjectReader objects, Path data) implements OperationKind {
+    private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
+    private static final Bytes KEY = Bytes.utf8("/trireme/upgrade/stragglers");
+    private static final String WORKER = "worker";
+    private static final String USER = "system:trireme:operations";
+    private static final int WARNINGS_MAX = 5;
+
+    @Override
+    public String name() {
+        return UpgradePlan.CATCH_UP;
+    }
+
+    @Override
+    public Plan plan(Map<String, String> parameters, ClusterState cluster) throws IOException {
+        String name = parameters.getOrDefault(WORKER, "");
+        Stragglers stragglers = read();
+        var worker =
+                cluster.findMachine(name)
+                        .filter(one -> !one.server() && stragglers.waiting().contains(name))
+                        .orElseThrow(() -> new ConfigException(name + " has missed no upgrade"));
+        if (stragglers.ahead().contains(name)) {
+            return UpgradePlan.ofRollback(worker);
+        }
+        Upgrade upgrade = stragglers.upgrade().orElseThrow();
+        MachineFacts own = MachineFacts.read(data);
+        if (!own.build().isEmpty() && !upgrade.target().build().hasId(own.build())) {
+            throw new ConfigException("the servers have since changed to another build");
+        }
+        var facts = new TreeMap<String, MachineFacts>();
+        findFacts(name).ifPresent(one -> facts.put(name, one));
+        return new UpgradePlan(upgrade, facts).ofWorker(worker);
+    }
+
+    /** Runs on the Raft leader. A write that loses against another leader's is made again later. */
+    void observe(Operations operations, ClusterState cluster, Optional<Operation> last)
+            throws IOException, InterruptedException {
+        if (last.isEmpty() || last.get().active()) {
+            return;
+        }
+        Optional<KeyValue> stored = find();
+        Stragglers before = decode(stored);
+        Stragglers next = before.after(last.get());
+        if (next.equals(before)) {
+            next = startNext(operations, cluster, before);
+        }
+        if (!next.equals(before)) {
+            Revision read = stored.map(KeyValue::modified).orElse(Revision.ZERO);
+            var put = new Put(KEY, Bytes.utf8(JsonMapper.shared().writeValueAsString(next)));
+            var _ =
+                    store.commitOverQuota(
+                            new Transaction(
+                                    List.of(new Compare.ModRevision(KEY, read)),
+                                    List.of(put),
+                                    List.of()));
+        }
+    }
+
+    private Stragglers startNext(Operations operations, ClusterState cluster, Stragglers now)
+            throws IOException, InterruptedException {
+        for (String name : now.waiting()) {
+            Optional<ClusterState.Machine> worker = cluster.findMachine(name);
+            if (worker.isEmpty()) {
+                return now.without(name);
+            }
+            if (!worker.get().ready()) {
+                continue;
+            }
+            var parameters = Map.of(WORKER, name);
+            Plan plan;
+            try {
+                plan = plan(parameters, cluster);
+            } catch (ConfigException e) {
+                log.atWarn()
+                        .addKeyValue("worker", name)
+                        .addKeyValue("reason", e.getMessage())
+                        .log("worker cannot catch up with the upgrade");
+                return now.failing(name, e.getMessage());
+            }
+            if (plan.steps().isEmpty()) {
+                return now.without(name);
+            }
+            operations.submit(
+                    new Operations.Submission(
+                            UUID.randomUUID().toString(),
+                            new Operations.Request(name(), parameters, false),
+                            plan.digest()),
+                    USER);
+            break;
+        }
+        return now;
+    }
+
+    /** The package that workers still wait for. */
+    Optional<String> findAwaitedPackage() {
+        Stragglers now = read();
+        return now.upgrade().filter(_ -> !now.behind().isEmpty()).map(one -> one.target().sha256());
+    }
+
+    /** A warning ends once the worker is gone, or has been upgraded by hand. */
+    List<String> warnings() {
+        Stragglers now = read();
+        Predicate<MachineFacts> upgraded =
+                facts ->
+                        now.upgrade()
+                                .filter(one -> one.target().build().hasId(facts.build()))
+                                .isPresent();
+        return now.failed().entrySet().stream()
+                .filter(one -> findFacts(one.getKey()).filter(upgraded.negate()).isPresent())
+                .limit(WARNINGS_MAX)
+                .map(
+                        one ->
+                                "%s has missed an upgrade and did not catch up (%s); repeat `trireme upgrade apply`"
+                                        .formatted(one.getKey(), one.getValue()))
+                .toList();
+    }
+
+    private Optional<MachineFacts> findFacts(String worker) {
+        return objects.find(UpgradeKind.NODES, "", worker).flatMap(MachineFacts::find);
+    }
+
+    private Stragglers read() {
+        return decode(find());
+    }
+
+    private Optional<KeyValue> find() {
+        var found =
+                (RangeOutcome.Found)
+                        store.range(RangeRequest.of(KEY).with(Consistency.SERIALIZABLE));
+        return found.entries().stream().findFirst();
+    }
+
+    private static Stragglers decode(Optional<KeyValue> stored) {
+        return stored.map(
+                        one -> JsonMapper.shared().readValue(one.value().array(), Stragglers.class))
+                .orElse(Stragglers.NONE);
+    }
+}

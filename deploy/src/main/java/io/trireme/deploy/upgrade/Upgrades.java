@@ -1,0 +1,74 @@
+package io.trireme.deploy.upgrade;
+
+import io.trireme.apiserver.ApiHandler;
+import io.trireme.apiserver.ObjectReader;
+import io.trireme.deploy.backup.ScheduledBackups;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.operations.ClusterState;
+import io.trireme.deploy.operations.Operation;
+import io.trireme.deploy.operations.OperationKind;
+import io.trireme.deploy.operations.OperationLoops;
+import io.trireme.deploy.operations.Operations;
+import io.trireme.deploy.operations.Progress;
+import io.trireme.store.Store;
+
+import tools.jackson.databind.node.ObjectNode;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** A server's part of upgrades. */
+public final class Upgrades {
+    private final ServerConfig config;
+    private final Store store;
+    private final CatchUp catchUp;
+    private final UpgradeKind kind;
+
+    public Upgrades(
+            ServerConfig config, Store store, ScheduledBackups backups, ObjectReader objects) {
+        this.config = config;
+        this.store = store;
+        this.catchUp = new CatchUp(store, objects, config.dataDir());
+        this.kind =
+                new UpgradeKind(store, objects, new ServerActions(config, store, backups).byName());
+    }
+
+    public List<OperationKind> kinds() {
+        return List.of(kind, catchUp);
+    }
+
+    public UnaryOperator<ApiHandler> routes(Operations operations) {
+        Path directory = config.dataDir().toAbsolutePath().resolveSibling("packages");
+        return new UpgradeRoutes(
+                        config,
+                        store,
+                        operations,
+                        new PackageCache(directory, catchUp::findAwaitedPackage))
+                ::before;
+    }
+
+    public OperationLoops.Observer observer(Operations operations, ClusterState cluster) {
+        return (last, leader) -> {
+            if (leader) {
+                catchUp.observe(operations, cluster, last);
+            }
+        };
+    }
+
+    /** Adds to the cluster's status. */
+    public void describe(ObjectNode cluster) {
+        catchUp.warnings().forEach(cluster.withArrayProperty("warnings")::add);
+    }
+
+    /**
+     * Whether the cluster version must not rise by itself. After an abandoned upgrade, servers may
+     * run a build that they have not installed.
+     */
+    public static boolean holdsVersion(Optional<Operation> last) {
+        return last.filter(one -> one.plan().kind().equals(Upgrade.KIND))
+                .filter(one -> one.active() || one.progress().phase() == Progress.Phase.ABANDONED)
+                .isPresent();
+    }
+}
