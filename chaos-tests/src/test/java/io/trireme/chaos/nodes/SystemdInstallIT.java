@@ -56,7 +56,7 @@ final class SystemdInstallIT {
             """;
 
     /** Each start of the container adds a line to its local volume, which it serves. */
-    private static final String APPLICATION =
+    static final String APPLICATION =
             """
             apiVersion: v1
             kind: PersistentVolumeClaim
@@ -92,23 +92,45 @@ final class SystemdInstallIT {
     @BeforeAll
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     static void installThePackage() throws Exception {
+        machines = SystemdMachines.open();
+        var _ = install(machines);
+    }
+
+    /** Boots the machines, installs the package on them, and returns its file. */
+    static Path install(SystemdMachines machines) throws Exception {
         String deb = System.getProperty("install.deb");
         assertNotNull(deb, "run `./trireme package deb`, and pass its file as -Dinstall.deb");
         Path debian = SystemdMachines.requireDebian();
-        machines = SystemdMachines.open();
         atOnce(
                 NAMES,
                 machine -> {
                     machines.create(machine, debian);
                     Files.copy(Path.of(deb), machines.file(machine, "/opt/trireme.deb"));
                     // runc recommends criu, which would bring Python along.
-                    succeed(
-                            machine,
-                            "DEBIAN_FRONTEND=noninteractive apt-get install -y /opt/trireme.deb criu-");
+                    machines.type(
+                                    machine,
+                                    "DEBIAN_FRONTEND=noninteractive apt-get install -y /opt/trireme.deb criu-")
+                            .requireSuccess();
                     Files.writeString(
                             machines.file(machine, "/etc/containerd/config.toml"), CONTAINERD);
-                    succeed(machine, "systemctl restart containerd");
+                    machines.type(machine, "systemctl restart containerd").requireSuccess();
                 });
+        return Path.of(deb);
+    }
+
+    static void initAndJoin(SystemdMachines machines) throws Exception {
+        String join =
+                machines.type(FIRST, "trireme init" + OPTIONS)
+                        .requireSuccess()
+                        .out()
+                        .lines()
+                        .map(String::strip)
+                        .filter(line -> line.startsWith("trireme join "))
+                        .findFirst()
+                        .orElseThrow();
+        atOnce(
+                List.of(SECOND, THIRD),
+                machine -> machines.type(machine, join + OPTIONS).requireSuccess());
     }
 
     @AfterAll
@@ -125,14 +147,7 @@ final class SystemdInstallIT {
     void initAndTwoJoinsEnableAndStartTheUnits() throws Exception {
         assertEquals("disabled inactive disabled inactive", unitStates(FIRST));
 
-        String join =
-                succeed(FIRST, "trireme init" + OPTIONS)
-                        .lines()
-                        .map(String::strip)
-                        .filter(line -> line.startsWith("trireme join "))
-                        .findFirst()
-                        .orElseThrow();
-        atOnce(List.of(SECOND, THIRD), machine -> succeed(machine, join + OPTIONS));
+        initAndJoin(machines);
 
         for (String machine : NAMES) {
             assertEquals("enabled active enabled active", unitStates(machine), machine);

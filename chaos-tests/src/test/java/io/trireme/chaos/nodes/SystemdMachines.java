@@ -125,19 +125,37 @@ final class SystemdMachines implements AutoCloseable {
 
     /** Runs a command line as root would type it, with kubectl as administrator. */
     Result type(String machine, String commandLine) throws IOException, InterruptedException {
-        return enter(machine)
-                .run(
-                        "systemd-run",
-                        "--pipe",
-                        "--wait",
-                        "--quiet",
-                        "--collect",
-                        "--expand-environment=no",
-                        "--setenv=HOME=/root",
-                        "--setenv=KUBECONFIG=/etc/trireme/admin.kubeconfig",
-                        "sh",
-                        "-ec",
-                        commandLine);
+        return enter(machine).run(asRoot(commandLine));
+    }
+
+    /** Like {@link #type}, for a command that may take long. */
+    RunningCommand start(String machine, String commandLine) throws IOException {
+        return enter(machine).start(asRoot(commandLine));
+    }
+
+    /** Runs the host's programs on the machines' network. */
+    Programs onLan() {
+        return Programs.inNetworkOf(lan.pid());
+    }
+
+    static String address(String machine) {
+        return SUBNET + number(machine);
+    }
+
+    private static String[] asRoot(String commandLine) {
+        return new String[] {
+            "systemd-run",
+            "--pipe",
+            "--wait",
+            "--quiet",
+            "--collect",
+            "--expand-environment=no",
+            "--setenv=HOME=/root",
+            "--setenv=KUBECONFIG=/etc/trireme/admin.kubeconfig",
+            "sh",
+            "-ec",
+            commandLine
+        };
     }
 
     private Programs enter(String machine) {
