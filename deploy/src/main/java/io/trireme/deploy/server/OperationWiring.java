@@ -87,7 +87,6 @@ final class OperationWiring {
     }
 
     private void describe(ObjectNode cluster) {
-        cluster.putNull("operation");
         operations
                 .findStatus()
                 .ifPresent(
