@@ -96,16 +96,8 @@ public final class ClusterProcesses {
         return machine + "-operation";
     }
 
-    /** Names the launcher with which a runner restarts its machine, if that is not its own. */
-    public Path launcherFile(String machine) {
-        return folder.resolve("run").resolve(machine + ".launcher");
-    }
-
     public void stopRunners() throws IOException, InterruptedException {
         stop(machines().stream().map(ClusterProcesses::runnerOf).toList(), _ -> {});
-        for (String machine : machines()) {
-            Files.deleteIfExists(launcherFile(machine));
-        }
     }
 
     public Optional<ProcessHandle> find(String name) throws IOException {

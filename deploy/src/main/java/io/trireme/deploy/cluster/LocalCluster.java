@@ -303,11 +303,6 @@ public final class LocalCluster {
         }
     }
 
-    /** The same cluster, whose processes another build starts. */
-    public LocalCluster withLauncher(Path other) {
-        return new LocalCluster(folder, other, layout);
-    }
-
     public Path kubeconfig() {
         return layout.kubeconfig();
     }

@@ -37,12 +37,6 @@ public interface Host {
     /** Restarts the agent, and returns once the new process has reported its node Ready. */
     void restartAgent(Attempt attempt) throws IOException, InterruptedException;
 
-    /**
-     * In a local cluster: has later restarts use another build's {@code trireme} script, until the
-     * cluster is stopped.
-     */
-    void useLauncher(Path launcher) throws IOException;
-
     /** Restarts the server and the agent without asking the cluster, which may have no quorum. */
     void restartWithoutCluster() throws IOException, InterruptedException;
 }

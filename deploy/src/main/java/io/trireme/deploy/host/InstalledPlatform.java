@@ -128,11 +128,6 @@ final class InstalledPlatform implements Platform {
         return services.logTail(service);
     }
 
-    @Override
-    public void useLauncher(Path launcher) {
-        throw new IllegalStateException("an installed machine runs the installed build");
-    }
-
     /** A container keeps the kernel's boot id, so the start time of process 1 is added. */
     @Override
     public Optional<Boot> findBoot() throws IOException {

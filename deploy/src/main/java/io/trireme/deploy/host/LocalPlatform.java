@@ -1,6 +1,5 @@
 package io.trireme.deploy.host;
 
-import io.trireme.api.io.Durable;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.cluster.ClusterProcesses;
@@ -13,7 +12,6 @@ import io.trireme.deploy.operations.TaskFailedException;
 import io.trireme.deploy.status.StatusReader;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -78,14 +76,14 @@ record LocalPlatform(LocalCluster cluster, String name) implements Platform {
     @Override
     public void restart(Service service) throws IOException, InterruptedException {
         try (var _ = LocalCluster.lock(cluster.folder())) {
-            LocalCluster next = withChosenLauncher();
-            next.processes().stop(List.of(process(service)), _ -> {});
-            if (!next.layout().hasRealNodes()) {
-                var _ = next.processes().start(name);
+
+            cluster.processes().stop(List.of(process(service)), _ -> {});
+            if (!cluster.layout().hasRealNodes()) {
+                var _ = cluster.processes().start(name);
             } else if (service == Service.SERVER) {
-                realNodes(next).startServer(name);
+                realNodes(cluster).startServer(name);
             } else {
-                realNodes(next).startAgent(name, adminTls(), InstantSource.system());
+                realNodes(cluster).startAgent(name, adminTls(), InstantSource.system());
             }
         }
     }
@@ -106,16 +104,6 @@ record LocalPlatform(LocalCluster cluster, String name) implements Platform {
     @Override
     public String logTail(Service service) throws IOException {
         return cluster.processes().exitReason(process(service));
-    }
-
-    @Override
-    public void useLauncher(Path launcher) throws IOException {
-        Durable.write(cluster.processes().launcherFile(name), launcher.toAbsolutePath().toString());
-    }
-
-    private LocalCluster withChosenLauncher() throws IOException {
-        Path file = cluster.processes().launcherFile(name);
-        return Files.exists(file) ? cluster.withLauncher(Path.of(Files.readString(file))) : cluster;
     }
 
     /** A node's init process has the node's name. */
@@ -140,7 +128,7 @@ record LocalPlatform(LocalCluster cluster, String name) implements Platform {
     @Override
     public void reboot() throws IOException, InterruptedException {
         try (var _ = LocalCluster.lock(cluster.folder())) {
-            realNodes(withChosenLauncher()).reboot(name, adminTls(), InstantSource.system());
+            realNodes(cluster).reboot(name, adminTls(), InstantSource.system());
         }
     }
 }

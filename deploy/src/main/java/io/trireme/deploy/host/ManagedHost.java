@@ -55,11 +55,6 @@ record ManagedHost(Platform platform, InstantSource clock) implements Host, Host
     }
 
     @Override
-    public void useLauncher(Path launcher) throws IOException {
-        platform.useLauncher(launcher);
-    }
-
-    @Override
     public Map<String, Action> actions() {
         return Map.of(
                 Restarts.SERVER, this::restartServer,

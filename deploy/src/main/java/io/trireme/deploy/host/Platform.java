@@ -42,8 +42,6 @@ interface Platform extends JsonClient.Connector {
 
     String logTail(Service service) throws IOException, InterruptedException;
 
-    void useLauncher(Path launcher) throws IOException;
-
     /** Empty while the machine is off. */
     Optional<Boot> findBoot() throws IOException;
 

@@ -172,9 +172,6 @@ final class ManagedHostTest implements Platform, TaskSource {
     }
 
     @Override
-    public void useLauncher(Path launcher) {}
-
-    @Override
     public Optional<Boot> findBoot() {
         return Optional.of(new Boot("boot-" + boot, Instant.EPOCH));
     }
