@@ -23,6 +23,9 @@ need_test_programs() {
   need dig "tests query the cluster's DNS" bind9-dnsutils
   need ps "tests need the kill program of its package" procps
   need_stopped haproxy "tests configure a real HAProxy"
+  need dpkg-deb "tests verify packages" dpkg
+  need rpmbuild "tests verify packages" rpm rpm-build
+  need cpio "tests unpack an rpm" cpio
   need shellcheck "it checks the shell scripts" shellcheck
   need node "it checks the console's JavaScript" nodejs
   need npm "it installs ESLint and TypeScript" npm

@@ -30,6 +30,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 class ClusterVersionIT {
     @TempDir private Path directory;
@@ -83,6 +86,24 @@ class ClusterVersionIT {
     }
 
     @Test
+    void aDueVersionStaysWhileItIsHeld() throws IOException {
+        try (var group = restored(Optional.of(Duration.ZERO), 3, initialBackup(), 2)) {
+            var held = new AtomicBoolean(true);
+            var asked = new AtomicInteger();
+            BooleanSupplier hold = () -> asked.incrementAndGet() > 0 && held.get();
+            group.ids().subList(0, 2).forEach(id -> group.store(id).holdVersionWhile(hold));
+            RatisStore first = group.store(group.awaitLeader());
+
+            group.open(group.ids().getLast()).holdVersionWhile(hold);
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> asked.get() >= 3);
+            assertEquals(INITIAL, first.clusterVersion());
+            held.set(false);
+            awaitCurrent(group);
+        }
+    }
+
+    @Test
     void aRestoredAndARecoveredClusterKeepTheVersion() throws IOException {
         Path fixture = directory.resolve("fixture");
         try (var content = getClass().getResourceAsStream("/formats/cluster-version-2.backup")) {
@@ -114,11 +135,18 @@ class ClusterVersionIT {
     }
 
     private TestGroup restored(Optional<Duration> delay, int size, Path backup) throws IOException {
+        return restored(delay, size, backup, size);
+    }
+
+    /** The version cannot rise until all members are open. */
+    private TestGroup restored(Optional<Duration> delay, int size, Path backup, int open)
+            throws IOException {
         TestGroup group = group(delay, size);
         for (String id : group.ids()) {
             RestoredMember.make(group.config(id), backup, new Revision(1_000));
         }
-        return group.openAll();
+        group.ids().subList(0, open).forEach(group::open);
+        return group;
     }
 
     /** Members that are restored from it are like those of an upgraded cluster. */

@@ -1,0 +1,80 @@
+package io.trireme.deploy.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+
+import io.trireme.deploy.config.ConfigException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+final class PackageCacheTest {
+    @TempDir private Path directory;
+    private Optional<String> awaited = Optional.empty();
+
+    private PackageCache cache() {
+        return new PackageCache(directory, () -> awaited);
+    }
+
+    private static String digest(String text) {
+        return Hashing.sha256().hashString(text, UTF_8).toString();
+    }
+
+    private boolean write(String whole, long offset, String part) throws IOException {
+        return cache().write(digest(whole), whole.length(), offset, part.getBytes(UTF_8));
+    }
+
+    private String read(String whole) throws IOException {
+        return new String(cache().read(digest(whole), 0), UTF_8);
+    }
+
+    @Test
+    void packageIsServedOnceItIsCompleteAlthoughPartsWereRepeated() throws IOException {
+        assertFalse(write("abcdef", 0, "ab"));
+        assertFalse(write("abcdef", 2, "cd"));
+        assertFalse(write("abcdef", 2, "cd"));
+        assertThrows(ConfigException.class, () -> read("abcdef"));
+
+        assertTrue(write("abcdef", 4, "ef"));
+
+        assertEquals("abcdef", read("abcdef"));
+        assertTrue(write("abcdef", 0, "ab"));
+    }
+
+    @Test
+    void gapsExcessOtherContentAndOtherNamesAreRejected() {
+        assertThrows(ConfigException.class, () -> write("abcd", 2, "cd"));
+        assertThrows(ConfigException.class, () -> write("abcd", 0, "abcde"));
+        assertThrows(ConfigException.class, () -> write("abcd", 0, "abcX"));
+        assertThrows(ConfigException.class, () -> read("abcd"));
+        assertThrows(ConfigException.class, () -> cache().read("../store", 0));
+        assertThrows(
+                ConfigException.class,
+                () -> cache().write(digest("a"), PackageInfo.BYTES_MAX + 1, 0, new byte[1]));
+    }
+
+    @Test
+    void uploadReplacesAllButTheAwaitedPackageAndADamagedCopyOfItself() throws IOException {
+        assertTrue(write("one", 0, "one"));
+        awaited = Optional.of(digest("one"));
+        assertTrue(write("two", 0, "two"));
+        assertTrue(write("three", 0, "three"));
+        Files.writeString(directory.resolve(digest("three")), "tree");
+        assertTrue(write("three", 0, "three"));
+
+        assertEquals("one", read("one"));
+        assertThrows(ConfigException.class, () -> read("two"));
+        assertEquals("three", read("three"));
+    }
+}
