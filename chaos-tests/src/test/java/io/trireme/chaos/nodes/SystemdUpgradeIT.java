@@ -55,13 +55,13 @@ final class SystemdUpgradeIT {
               grep ^id= ${java%/runtime/*}/lib/build.properties
               systemctl show -P FragmentPath $unit
             done
-            ls /opt/trireme/builds | sed 's/[.].*//'""";
+            ls /opt/trireme/builds /var/lib/trireme-operation | grep -E '^(current|server|agent|package)'
+            grep -hE '^id=.*(dead|mute)' /opt/trireme/builds/*/lib/build.properties || true""";
 
     @TempDir private static Path directory;
     private static SystemdMachines machines;
     private static DebVariants variants;
     private static RunningCommand writer;
-    private static List<String> original;
 
     private record Write(String name, long millis) {}
 
@@ -88,7 +88,6 @@ final class SystemdUpgradeIT {
         NAMES.forEach(name -> command.add("https://" + SystemdMachines.address(name) + ":6443"));
         writer = machines.onLan().start(command.toArray(String[]::new));
         await().until(() -> Files.exists(directory.resolve("writes")) && !writes().isEmpty());
-        original = onEach(BUILDS);
     }
 
     @AfterAll
@@ -103,60 +102,66 @@ final class SystemdUpgradeIT {
 
     @Test
     @Order(1)
+    void oneCommandUpgradesAllMachines() throws Exception {
+        List<String> expected =
+                onEach(BUILDS).stream()
+                        .map(one -> one.replaceAll("(?m)^(Version:|id=).*", "$0.next"))
+                        .toList();
+
+        assertEnds(0, ": finished", applyUnderWrites(variants.next()));
+
+        assertEquals(expected, onEach(BUILDS));
+        onEach("grep -qz ^VARIANT=next /proc/$(systemctl show -P MainPID trireme-server)/environ");
+        assertFalse(succeed(FIRST, "ls /var/lib/trireme/backups/*.backup").isEmpty());
+        await().untilAsserted(
+                        () ->
+                                assertEnds(
+                                        0,
+                                        "Nothing to do",
+                                        apply(directory.resolve("next.deb"), "--yes")));
+    }
+
+    @Test
+    @Order(2)
+    void buildThatCannotCommitAsTheLeaderIsRolledBack() throws Exception {
+        List<String> before = onEach(BUILDS);
+
+        assertEnds(
+                1,
+                "] make machine-1 the Raft leader.*undone; the cause",
+                applyUnderWrites(variants.notCommitting()));
+
+        assertEquals(before, onEach(BUILDS));
+    }
+
+    @Test
+    @Order(3)
+    void buildThatDoesNotStartIsRolledBack() throws Exception {
+        List<String> before = onEach(BUILDS);
+
+        assertEnds(1, "undone; the cause.*no-such-key", applyUnderWrites(variants.notStarting()));
+
+        assertEquals(before, onEach(BUILDS));
+    }
+
+    @Test
+    @Order(4)
     void rejectedPackagesAndADryRunChangeNothing() throws Exception {
-        String processes =
-                "systemctl show -P MainPID trireme-server trireme-agent; ls /var/lib/trireme";
-        List<String> before = onEach(processes);
+        String state =
+                BUILDS
+                        + "\nsystemctl show -P MainPID trireme-server trireme-agent; ls -R /var/lib/trireme/packages || true";
+        List<String> before = onEach(state);
 
         assertEnds(78, "is cut off or altered", apply(variants.cutOff(), "--yes"));
         assertEnds(
                 78,
                 "and the package is for riscv64",
                 apply(variants.forAnotherArchitecture(), "--yes"));
-        await().untilAsserted(
-                        () -> assertEnds(0, "Nothing to do", apply(variants.deb(), "--dry-run")));
-        assertEnds(0, "raise|finish", apply(variants.next(), "--dry-run"));
+        assertEnds(0, "install the package on machine-3", apply(variants.deb(), "--dry-run"));
         succeed(SECOND, "touch /etc/trireme/no-remote-upgrade");
-        assertEnds(78, "machine-2 has opted out", apply(directory.resolve("next.deb"), "--yes"));
-        succeed(SECOND, "rm /etc/trireme/no-remote-upgrade");
+        assertEnds(78, "machine-2 has opted out", apply(variants.deb(), "--yes"));
 
-        assertEquals(before, onEach(processes));
-        assertEquals(original, onEach(BUILDS));
-    }
-
-    @Test
-    @Order(2)
-    void buildThatDoesNotStartIsRolledBack() throws Exception {
-        assertEnds(1, "undone; the cause.*no-such-key", applyUnderWrites(variants.notStarting()));
-
-        assertEquals(original, onEach(BUILDS));
-    }
-
-    @Test
-    @Order(3)
-    void buildThatCannotCommitAsTheLeaderIsRolledBack() throws Exception {
-        assertEnds(
-                1,
-                "make machine-1 the Raft leader.*undone; the cause",
-                applyUnderWrites(variants.notCommitting()));
-
-        assertEquals(original, onEach(BUILDS));
-    }
-
-    @Test
-    @Order(4)
-    void oneCommandUpgradesAllMachines() throws Exception {
-        assertEnds(0, ": finished", applyUnderWrites(directory.resolve("next.deb")));
-
-        for (int i = 0; i < NAMES.size(); i++) {
-            assertEquals(
-                    original.get(i)
-                            .replaceAll("(?m)^(Version:|id=).*", "$0.next")
-                            .replace("build\n", "build\nbuild\nbuild\n"),
-                    succeed(NAMES.get(i), BUILDS));
-        }
-        onEach("grep -qz ^VARIANT=next /proc/$(systemctl show -P MainPID trireme-server)/environ");
-        assertFalse(succeed(FIRST, "ls /var/lib/trireme/backups/*.backup").isEmpty());
+        assertEquals(before, onEach(state));
     }
 
     /**

@@ -16,7 +16,11 @@ final class Watchdog {
 
     private final Probe probe;
     private final LongSupplier nanos;
+
+    /** The last success, or the start of the first probe that has failed since. */
     private long sinceNanos;
+
+    private boolean failing;
     private boolean proven;
 
     /** Returns whether the trial's operation is still active, and throws if the machine fails. */
@@ -42,24 +46,27 @@ final class Watchdog {
     /** Starts counting again, from a process that is healthy or from one that is about to start. */
     void reset(boolean healthy) {
         sinceNanos = nanos.getAsLong();
+        failing = false;
         proven = healthy;
     }
 
     /** Whether the last success is so recent that another probe would say nothing new. */
     boolean isFresh() {
-        return proven && nanos.getAsLong() - sinceNanos < PERIOD.toNanos();
+        return proven && !failing && nanos.getAsLong() - sinceNanos < PERIOD.toNanos();
     }
 
     /**
      * @param restarting whether a success may still be the previous process's
      */
     Result check(Trial trial, boolean restarting) throws InterruptedException {
+        long began = nanos.getAsLong();
         try {
             boolean active = probe.run(trial);
-            sinceNanos = nanos.getAsLong();
-            proven = !restarting;
+            reset(!restarting);
             return new Result.Working(active);
         } catch (IOException e) {
+            sinceNanos = failing ? sinceNanos : began;
+            failing = true;
             long limit = trial.rollbackSeconds() * (proven && !restarting ? 1 : START_FACTOR);
             return Duration.ofNanos(nanos.getAsLong() - sinceNanos).toSeconds() < limit
                     ? new Result.Failing(String.valueOf(e.getMessage()))

@@ -171,6 +171,8 @@ final class UpgradeExtensionTest {
         run(UpgradeTasks.PREPARE, UpgradeTasks.SERVER, UpgradeTasks.AGENT);
         commits = false;
 
+        // The time in which nothing was probed does not count.
+        assertTrue(superviseAfter(1000));
         assertTrue(superviseAfter(29));
         assertEquals(List.of("two", "two"), running);
         assertTrue(superviseAfter(1));
@@ -205,6 +207,7 @@ final class UpgradeExtensionTest {
         commits = false;
         startRunner();
 
+        assertTrue(superviseAfter(0));
         assertTrue(superviseAfter(119));
         assertEquals("two", launch("server"));
         assertTrue(superviseAfter(1));
