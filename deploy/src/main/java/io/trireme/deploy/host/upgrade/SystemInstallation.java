@@ -65,6 +65,7 @@ record SystemInstallation(Path root, Layout layout, Commands commands) implement
     @Override
     public void requireInstallable(Path file) throws IOException, InterruptedException {
         try {
+            requireStandardUnits();
             if (layout == Layout.RPM) {
                 run("rpm", "--upgrade", "--oldpackage", "--replacepkgs", "--test", file.toString());
             } else if (layout == Layout.DEB) {
@@ -73,6 +74,23 @@ record SystemInstallation(Path root, Layout layout, Commands commands) implement
         } catch (IOException e) {
             throw new TaskFailedException("the package cannot be installed: " + e.getMessage(), e);
         }
+    }
+
+    /** A unit that names a tarball's own directory would start the old build after the upgrade. */
+    private void requireStandardUnits() throws IOException, InterruptedException {
+        for (Service service : hasSystemd() ? List.of(Service.values()) : List.<Service>of()) {
+            String start =
+                    run("systemctl", "show", "--value", "--property=ExecStart", service.unit());
+            if (!start.isBlank()
+                    && !start.contains("/opt/trireme/")
+                    && !start.contains("/usr/bin/trireme")) {
+                throw new IOException(service.unit() + " does not start /opt/trireme/trireme");
+            }
+        }
+    }
+
+    private boolean hasSystemd() {
+        return Files.isDirectory(root.resolve("run/systemd/system"));
     }
 
     /** dpkg finds a missing dependency only after it has replaced the files. */
@@ -105,8 +123,8 @@ record SystemInstallation(Path root, Layout layout, Commands commands) implement
 
     /** A build is tried with its own unit. An administrator's unit and drop-ins still apply. */
     private void selectUnit(Service service, Path link, Optional<Path> build) throws IOException {
-        String installed = readUnit(home(), service);
-        String wanted = build.isPresent() ? readUnit(build.get(), service) : installed;
+        String installed = readUnit(home(), service.unit());
+        String wanted = build.isPresent() ? readUnit(build.get(), service.unit()) : installed;
         if (hasPackageManager()) {
             Path unit = root.resolve("usr/local/lib/systemd/system").resolve(service.unit());
             if (Files.exists(unit) && !Files.readString(unit).startsWith(TRIAL_MARK)) {
@@ -119,21 +137,30 @@ record SystemInstallation(Path root, Layout layout, Commands commands) implement
             }
             return;
         }
-        Path unit = root.resolve("etc/systemd/system").resolve(service.unit());
-        if (Files.exists(unit)) {
-            String text = Files.readString(unit);
-            String known =
-                    text.endsWith(installed) || !Files.exists(link)
-                            ? installed
-                            : readUnit(link, service);
-            if (text.endsWith(known) && !known.equals(wanted)) {
-                writeUnit(unit, text.substring(0, text.length() - known.length()) + wanted);
+        List<Path> known = Files.exists(link) ? List.of(home(), link) : List.of(home());
+        replaceCopy(service.unit(), known, build.orElse(home()));
+    }
+
+    /** Replaces a tarball's unit in /etc, unless it differs from those of the known builds. */
+    private void replaceCopy(String name, List<Path> known, Path build) throws IOException {
+        Path unit = root.resolve("etc/systemd/system").resolve(name);
+        if (!Files.isRegularFile(unit)) {
+            return;
+        }
+        String text = Files.readString(unit);
+        for (Path one : known) {
+            String old = readUnit(one, name);
+            if (text.endsWith(old)) {
+                writeUnit(
+                        unit,
+                        text.substring(0, text.length() - old.length()) + readUnit(build, name));
+                return;
             }
         }
     }
 
-    private static String readUnit(Path build, Service service) throws IOException {
-        return Files.readString(build.resolve("share/systemd").resolve(service.unit()));
+    private static String readUnit(Path build, String name) throws IOException {
+        return Files.readString(build.resolve("share/systemd").resolve(name));
     }
 
     private static void writeUnit(Path unit, String text) throws IOException {
@@ -152,7 +179,7 @@ record SystemInstallation(Path root, Layout layout, Commands commands) implement
     }
 
     private void reloadUnits() throws IOException, InterruptedException {
-        if (Files.isDirectory(root.resolve("run/systemd/system"))) {
+        if (hasSystemd()) {
             run("systemctl", "daemon-reload");
         }
     }
@@ -173,8 +200,12 @@ record SystemInstallation(Path root, Layout layout, Commands commands) implement
     }
 
     /** The old tree loses its links, so that pointing at it again runs the old build. */
-    private void installTarball(Path build) throws IOException {
+    private void installTarball(Path build) throws IOException, InterruptedException {
         Path old = home().toRealPath();
+        for (String unit : List.of("trireme-operation.service", "trireme-operation.path")) {
+            replaceCopy(unit, List.of(old), build);
+        }
+        reloadUnits();
         Builds.link(home(), Optional.of(build));
         for (Service service : Service.values()) {
             Builds.link(old.resolve("builds").resolve(service.command()), Optional.empty());
