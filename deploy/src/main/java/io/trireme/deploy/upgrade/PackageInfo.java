@@ -28,7 +28,7 @@ public record PackageInfo(PackageFormat format, String sha256, long bytes, Build
                     "./build",
                     "./deploy/packaging",
                     "./deploy/target/dist/lib",
-                    "./deploy/target/dist/aot");
+                    "./deploy/target/dist/aot/server.aot");
 
     private static final List<String> UNPACKED =
             List.of("./trireme", "./bin", "./lib", "./runtime");
