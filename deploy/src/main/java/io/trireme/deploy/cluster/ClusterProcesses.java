@@ -35,13 +35,11 @@ public final class ClusterProcesses {
     private final LocalCluster cluster;
     private final ClusterLayout layout;
     private final Path folder;
-    private final Path launcher;
 
-    ClusterProcesses(LocalCluster cluster, Path launcher) {
+    ClusterProcesses(LocalCluster cluster) {
         this.cluster = cluster;
         this.layout = cluster.layout();
         this.folder = cluster.folder();
-        this.launcher = launcher;
     }
 
     /** All processes by name, in the order in which they start. */
@@ -98,16 +96,8 @@ public final class ClusterProcesses {
         return machine + "-operation";
     }
 
-    /** Names the launcher with which a runner restarts its machine, if that is not its own. */
-    public Path launcherFile(String machine) {
-        return folder.resolve("run").resolve(machine + ".launcher");
-    }
-
     public void stopRunners() throws IOException, InterruptedException {
         stop(machines().stream().map(ClusterProcesses::runnerOf).toList(), _ -> {});
-        for (String machine : machines()) {
-            Files.deleteIfExists(launcherFile(machine));
-        }
     }
 
     public Optional<ProcessHandle> find(String name) throws IOException {
@@ -162,7 +152,7 @@ public final class ClusterProcesses {
 
     /** The command line of a server, the balancer or the hollow nodes. */
     public List<String> command(String name) {
-        var command = new ArrayList<>(List.of(launcher.toString()));
+        var command = new ArrayList<>(List.of(cluster.launcherOf(name).toString()));
         command.addAll(argumentsOf(name));
         return command;
     }

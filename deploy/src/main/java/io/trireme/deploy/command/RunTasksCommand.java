@@ -5,6 +5,7 @@ import io.trireme.deploy.host.HostExtension;
 import io.trireme.deploy.host.Runner;
 import io.trireme.deploy.host.settings.SettingsRestart;
 import io.trireme.deploy.host.rotation.KubeconfigRenewal;
+import io.trireme.deploy.host.upgrade.UpgradeExtension;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,6 +38,7 @@ final class RunTasksCommand implements Callable<Integer> {
         var extensions = new ArrayList<HostExtension>();
         extensions.add(new SettingsRestart(host));
         extensions.add(new KubeconfigRenewal(host));
+        extensions.add(new UpgradeExtension(host));
         return extensions;
     }
 }

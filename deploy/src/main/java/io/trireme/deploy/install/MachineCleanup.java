@@ -34,6 +34,7 @@ record MachineCleanup(MachineFiles files, Services services, Consumer<String> pr
         }
         Files.deleteIfExists(SettingsCopy.trialLink(files.serverConfig()));
         MachineFiles.delete(files.runnerState());
+        MachineFiles.delete(files.serverState().resolve("packages"));
         Files.deleteIfExists(files.serverTrigger());
         deleteLogs();
         MachineFiles.delete(files.importWork());

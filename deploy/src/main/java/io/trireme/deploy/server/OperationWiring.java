@@ -21,6 +21,7 @@ import io.trireme.deploy.operations.TaskNotifier;
 import io.trireme.deploy.restart.RestartKind;
 import io.trireme.deploy.rotation.CaRotation;
 import io.trireme.deploy.status.ClusterMonitor;
+import io.trireme.deploy.upgrade.Upgrades;
 import io.trireme.store.ratis.RatisStore;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -71,43 +72,37 @@ final class OperationWiring {
         var kinds = new ArrayList<OperationKind>();
         kinds.add(new RestartKind(runners.isLocal(), parts.admin()));
         settings.register(parts, this::findOperation, kinds, routes);
-        rotation =
-                new CaRotation(
-                        new CaRotation.Parts(
-                                parts.config(),
-                                parts.store(),
-                                parts.certificates(),
-                                parts.resources().reader(),
-                                parts.admin(),
-                                parts.clock()));
-        kinds.add(rotation);
-        observers.add(rotation);
-        routes.add(rotation::before);
-        parts.monitor().extendDocuments(rotation::describe);
-        parts.resources()
-                .tokens()
-                .ifPresent(tokens -> tokens.observeOldKeys(rotation::sawOldToken));
-        operations =
-                new Operations(
-                        parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
-        observers.add(
-                new TaskNotifier(
-                        operations,
-                        parts.config().name(),
-                        runners,
-                        parts.resources().reader(),
-                        parts.admin()));
+        rotation = addRotation(kinds);
+        var upgrades = new Upgrades(parts.config(), parts.store(), parts.backups(), parts.resources().reader());
+        kinds.addAll(upgrades.kinds());
+
+        operations = new Operations(parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
+        observers.add(new TaskNotifier(operations, parts.config().name(), runners, parts.resources().reader(), parts.admin()));
         routes.add(new OperationRoutes(operations)::before);
         parts.monitor().extendDocuments(this::describe);
-        addons =
-                new Addons(
-                        parts.encryption().store(),
-                        parts.resources().reader(),
-                        parts.resources().catalog(),
-                        parts.admin(),
-                        parts.config().network().loadBalancerPool());
-        routes.add(new AddonRoutes(addons, parts.resources().authorizer())::before);
-        parts.monitor().extendDocuments(addons::addWarnings);
+
+        routes.add(upgrades.routes(operations));
+        observers.add(upgrades.observer(operations, cluster));
+        parts.monitor().extendDocuments(upgrades::describe);
+        parts.store().holdVersionWhile(() -> Upgrades.holdsVersion(findOperation()));
+        addons = addAddons();
+    }
+
+    private CaRotation addRotation(List<OperationKind> kinds) {
+        var added = new CaRotation(new CaRotation.Parts(parts.config(), parts.store(), parts.certificates(), parts.resources().reader(), parts.admin(), parts.clock()));
+        kinds.add(added);
+        observers.add(added);
+        routes.add(added::before);
+        parts.monitor().extendDocuments(added::describe);
+        parts.resources().tokens().ifPresent(tokens -> tokens.observeOldKeys(added::sawOldToken));
+        return added;
+    }
+
+    private Addons addAddons() {
+        var added = new Addons(parts.encryption().store(), parts.resources().reader(), parts.resources().catalog(), parts.admin(), parts.config().network().loadBalancerPool());
+        routes.add(new AddonRoutes(added, parts.resources().authorizer())::before);
+        parts.monitor().extendDocuments(added::addWarnings);
+        return added;
     }
 
     private Optional<Operation> findOperation() {
