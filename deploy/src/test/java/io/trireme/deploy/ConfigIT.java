@@ -78,6 +78,7 @@ final class ConfigIT {
         }
 
         reportsDrift();
+        plansAPoolOfOneAddress();
         rejectsBadInput();
         setsLive();
         switchesAuthentication();
@@ -93,6 +94,17 @@ final class ConfigIT {
         var status = new CommandRun();
         var _ = status.run("status", "--config=" + cluster.configurationFile(names.getFirst()));
         assertHas("warning: the servers differ in audit-policy-file", status.out.toString());
+    }
+
+    /** It also waits for the cluster version that a plan needs, which follows readiness. */
+    private void plansAPoolOfOneAddress() {
+        String pool = "load-balancer-pool=192.0.2.7-192.0.2.7";
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () ->
+                                assertHas(
+                                        "becomes 192.0.2.7-192.0.2.7",
+                                        run(0, "config", "set", pool, "--dry-run")));
     }
 
     private void rejectsBadInput() throws IOException {
@@ -148,19 +160,22 @@ final class ConfigIT {
         String printed = run(0, set);
 
         assertHas("without a restart", printed);
+        // This request carries the token while the policy that records bodies is in force.
+        assertHas("Nothing to do", run(0, set));
         for (String name : names) {
             assertEquals(200, callWithToken(name));
             Path log = cluster.configuration(name).audit().log().orElseThrow();
             await().atMost(LIMIT)
                     .ignoreExceptions()
                     .until(() -> Files.readString(log).contains("\"level\":\"RequestResponse\""));
+            await().atMost(LIMIT)
+                    .until(() -> Files.readString(log).contains("\"username\":\"ann\""));
             assertFalse(Files.readString(log).contains(TOKEN));
         }
         String shown = run(0, "config", "get");
         assertTrue(shown.matches("(?s).*backup-retention +3 +cluster setting +all.*"), shown);
         assertFalse((printed + run(0, "config", "get", "--all", "-o", "json")).contains(TOKEN));
         assertHas("No differences", run(0, "config", "diff"));
-        assertHas("Nothing to do", run(0, set));
         assertNotInData();
     }
 
