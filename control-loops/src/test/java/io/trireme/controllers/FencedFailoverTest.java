@@ -157,6 +157,18 @@ final class FencedFailoverTest {
     }
 
     @Test
+    void restartingAgentGetsItsLongTimeUntilItDeclaresTheShortOne() throws InterruptedException {
+        start();
+        renew(90, uid);
+        assertEquals("kept", pass(93));
+
+        renew(17, uid);
+
+        assertEquals("kept, tainted", pass(19.75));
+        assertEquals("deleted, tainted", pass(0.25));
+    }
+
+    @Test
     void newLeaderStartsCountingAgain() throws InterruptedException {
         start();
         renew(17, uid);

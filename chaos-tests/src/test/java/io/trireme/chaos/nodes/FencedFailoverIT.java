@@ -80,7 +80,11 @@ final class FencedFailoverIT {
         RunningCluster cluster = nodes.cluster();
         String enforcer = faults.enforcer();
         cluster.stop(node + "-agent");
+        assertEquals(Duration.ofSeconds(90), declaration().stopWithin());
+        await().during(LEASE_AND_MORE).until(() -> true);
+        awaitWrites(1);
         cluster.restart();
+        await().until(() -> declaration().stopWithin().toSeconds() == 17);
         assertEquals(enforcer, faults.enforcer());
 
         String leader =

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -19,8 +20,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * One node and the controller on virtual time, with the product's {@link FenceState}, {@link
- * SilenceState} and {@link FenceDeclaration}. Clocks drift, processes pause and restart, the
- * machine reboots, annotations change, and messages are delayed or lost.
+ * SilenceState} and {@link FenceDeclaration}. Clocks drift, processes pause, crash and hand over,
+ * the machine reboots, annotations change, and messages are delayed or lost.
  */
 final class FenceSimulation {
     /** A planted bug, which the simulation must find. */
@@ -30,15 +31,21 @@ final class FenceSimulation {
         REVOCATION_HAS_NO_PRECONDITION,
         NODE_IGNORES_REVOCATIONS,
         REBOOT_FORGETS_THE_FENCED_PODS,
-        LEADER_KEEPS_NO_MARGIN
+        LEADER_KEEPS_NO_MARGIN,
+        LEADER_IGNORES_THE_DECLARED_TIME,
+        HANDOVER_DOES_NOT_WAIT_FOR_THE_SERVER,
+        NEXT_AGENT_DECLARES_THE_SHORT_TIME_AT_ONCE,
+        NEXT_AGENT_DOES_NOT_WAIT_FOR_THE_ENFORCER
     }
 
     record Result(Optional<String> violation, int revocations, int starts, List<String> trace) {}
 
     private static final int TICK = 100;
     private static final int FAULTS_END = 600_000;
-    private static final int END = FAULTS_END + 150_000;
+    private static final int END = FAULTS_END + 250_000;
     private static final int DELAY_MAX = 40_000;
+    private static final int HANDOVER_TIMEOUT = 6_000;
+    private static final int AWAY_MAX = 120_000;
 
     private static final class Pod {
         boolean exists = true;
@@ -68,6 +75,8 @@ final class FenceSimulation {
     private long partitionedUntil;
     private long slowUntil;
     private long agentPausedUntil;
+    private long enforcerFileStalledUntil;
+    private OptionalLong exitAt = OptionalLong.empty();
     private FenceState agent = new FenceState(Duration.ZERO);
     private long attempt;
     private long nextAttemptAt;
@@ -128,7 +137,7 @@ final class FenceSimulation {
 
     private void injectFault() {
         long until = now + random.nextInt(DELAY_MAX);
-        int fault = random.nextInt(8);
+        int fault = random.nextInt(10);
         trace.add(now + ": fault " + fault + " until " + until);
         switch (fault) {
             case 0 -> partitionedUntil = until;
@@ -138,10 +147,32 @@ final class FenceSimulation {
             case 4 -> silence = Optional.empty(); // a new leader
             case 5 -> restartAgent(until);
             case 6 -> reboot(until);
+            case 7 -> beginHandover();
+            case 8 -> enforcerFileStalledUntil = until;
             default -> {
                 Pod pod = List.copyOf(pods.values()).get(random.nextInt(pods.size()));
                 pod.annotated = !pod.annotated;
             }
+        }
+    }
+
+    private void beginHandover() {
+        agent.beginHandover(uptime());
+        exitAt = OptionalLong.of(now + HANDOVER_TIMEOUT);
+        if (bug == Bug.HANDOVER_DOES_NOT_WAIT_FOR_THE_SERVER) {
+            agent.confirm(agent.prepare(Set.of(), uptime()));
+        }
+    }
+
+    /** The next agent's first renewals are the delicate ones, so they often meet a partition. */
+    private void exit() {
+        int away = random.nextInt(random.nextInt(4) == 0 ? AWAY_MAX : DELAY_MAX);
+        trace.add(now + ": the agent exits for " + away + " with " + enforcerDeadlines);
+        restartAgent(now + away);
+        if (random.nextBoolean()) {
+            after(
+                    away + random.nextInt(1000),
+                    () -> partitionedUntil = now + random.nextInt(DELAY_MAX));
         }
     }
 
@@ -157,6 +188,7 @@ final class FenceSimulation {
 
     private void restartAgent(long until) {
         attempt++;
+        exitAt = OptionalLong.empty();
         agentPausedUntil = until;
         agent = new FenceState(Duration.ZERO);
         enforcerDeadlines.forEach(agent::restore);
@@ -183,9 +215,19 @@ final class FenceSimulation {
         agent.deadlines().keySet().stream()
                 .filter(uid -> !pods.containsKey(uid))
                 .forEach(agent::end);
-        enforcerDeadlines = agent.deadlines();
-        disk = enforcerDeadlines.keySet();
-        agent.enforce(disk);
+        if (now >= enforcerFileStalledUntil) {
+            enforcerDeadlines = agent.deadlines();
+            disk = enforcerDeadlines.keySet();
+            agent.enforce(enforcerDeadlines);
+        } else if (bug == Bug.NEXT_AGENT_DOES_NOT_WAIT_FOR_THE_ENFORCER) {
+            var believed = new TreeMap<>(agent.deadlines());
+            believed.keySet().retainAll(disk);
+            agent.enforce(believed);
+        }
+        if (exitAt.isPresent() && (agent.isHandedOver() || now >= exitAt.getAsLong())) {
+            exit();
+            return;
+        }
         if (now >= partitionedUntil) {
             agent.revokedAndEnded().stream()
                     .filter(uid -> !pods.containsKey(uid))
@@ -232,7 +274,10 @@ final class FenceSimulation {
         overNetwork(
                 () -> {
                     if (version(read) == version(stored)) {
-                        commit(renewal.declaration());
+                        commit(
+                                bug == Bug.NEXT_AGENT_DECLARES_THE_SHORT_TIME_AT_ONCE
+                                        ? withTime(renewal.declaration(), renewal.duration())
+                                        : renewal.declaration());
                         respond(own, () -> confirm(renewal));
                     }
                 });
@@ -242,7 +287,10 @@ final class FenceSimulation {
         agent.confirm(
                 bug == Bug.NODE_COUNTS_FROM_THE_RESPONSE
                         ? new FenceState.Renewal(
-                                uptime(), renewal.declaration(), renewal.withdrawn())
+                                uptime(),
+                                renewal.duration(),
+                                renewal.declaration(),
+                                renewal.withdrawn())
                         : renewal);
         nextAttemptAt = now + 1000;
     }
@@ -255,9 +303,12 @@ final class FenceSimulation {
         silence = Optional.of(seen);
         FenceDeclaration declaration = FenceDeclaration.of(cached);
         Duration left =
-                bug == Bug.LEADER_KEEPS_NO_MARGIN
-                        ? declaration.stopWithin().minus(seen.length())
-                        : seen.untilStopped(declaration);
+                switch (bug) {
+                    case LEADER_KEEPS_NO_MARGIN -> declaration.stopWithin().minus(seen.length());
+                    case LEADER_IGNORES_THE_DECLARED_TIME ->
+                            seen.untilStopped(withTime(declaration, FenceState.DURATION));
+                    default -> seen.untilStopped(declaration);
+                };
         if (!declaration.pods().isEmpty() && !left.isPositive()) {
             long precondition = version(cached);
             after(delay(), () -> revoke(precondition, declaration));
@@ -271,6 +322,10 @@ final class FenceSimulation {
                                         .ifPresent(pod -> pod.exists = false));
             }
         }
+    }
+
+    private static FenceDeclaration withTime(FenceDeclaration declaration, Duration stopWithin) {
+        return new FenceDeclaration(stopWithin, declaration.pods(), declaration.revoked());
     }
 
     private void revoke(long precondition, FenceDeclaration declaration) {

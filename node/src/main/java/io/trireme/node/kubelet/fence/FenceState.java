@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -17,15 +18,23 @@ import java.util.TreeSet;
  * Times are milliseconds since boot, including suspend.
  */
 public final class FenceState {
-    /** Long enough for an agent's restart, and short enough for a failover within 30 s. */
+    /** Long enough for a server's loss, and short enough for a failover within 30 s. */
     public static final Duration DURATION = Duration.ofSeconds(17);
+
+    /** The time that an agent which stops in order leaves to the next one. */
+    public static final Duration HANDOVER_DURATION = Duration.ofSeconds(90);
 
     /**
      * A renewal on its way to the server.
      *
+     * @param duration for which the declared pods may run if it is confirmed
      * @param withdrawn the pods that leave the fence if it is confirmed
      */
-    public record Renewal(long sentMillis, FenceDeclaration declaration, Set<String> withdrawn) {}
+    public record Renewal(
+            long sentMillis,
+            Duration duration,
+            FenceDeclaration declaration,
+            Set<String> withdrawn) {}
 
     private enum Wish {
         FENCED,
@@ -42,6 +51,9 @@ public final class FenceState {
         /** Whether the deadline would hold without this agent. */
         boolean enforced;
 
+        /** The enforcer's deadline. After a handover it is later than this agent's for a while. */
+        long enforcedMillis;
+
         /** Whether a renewal of this agent that declared the pod was confirmed. */
         boolean declared;
 
@@ -50,19 +62,22 @@ public final class FenceState {
         }
     }
 
-    private final Duration stopWithin;
+    private final Duration watchdogTimeout;
     private final Map<String, Entry> entries = new TreeMap<>();
     private final NavigableSet<String> revoked = new TreeSet<>();
 
     /** The revoked pods that are gone from the API, while the Lease still lists them. */
     private final Set<String> gone = new TreeSet<>();
 
+    /** The start of the handover, which never ends. */
+    private OptionalLong handoverMillis = OptionalLong.empty();
+
     /**
      * @param watchdogTimeout the time from the enforcer's failure to the machine's reset; zero
      *     without a watchdog
      */
     public FenceState(Duration watchdogTimeout) {
-        this.stopWithin = DURATION.plus(watchdogTimeout);
+        this.watchdogTimeout = watchdogTimeout;
     }
 
     /** Takes over a deadline that an earlier agent gave the enforcer. */
@@ -98,15 +113,32 @@ public final class FenceState {
         return true;
     }
 
-    /** Sets the pods that are on disk and known to a live enforcer. Returns whether one is new. */
-    public boolean enforce(Set<String> uids) {
+    /**
+     * Sets the pods that are on disk and known to a live enforcer, with the deadlines that it has.
+     * Returns whether one is new.
+     */
+    public boolean enforce(Map<String, Long> deadlines) {
         boolean added = false;
         for (var entry : entries.entrySet()) {
-            boolean enforced = uids.contains(entry.getKey());
+            boolean enforced = deadlines.containsKey(entry.getKey());
             added |= enforced && !entry.getValue().enforced;
             entry.getValue().enforced = enforced;
+            entry.getValue().enforcedMillis = deadlines.getOrDefault(entry.getKey(), 0L);
         }
         return added;
+    }
+
+    /** Has all further renewals ask for {@link #HANDOVER_DURATION}. */
+    public void beginHandover(long nowMillis) {
+        handoverMillis = OptionalLong.of(handoverMillis.orElse(nowMillis));
+    }
+
+    /** Whether the enforcer has the long deadline of every pod that may still run. */
+    public boolean isHandedOver() {
+        long wanted = handoverMillis.orElseThrow() + HANDOVER_DURATION.toMillis();
+        return entries.entrySet().stream()
+                .filter(entry -> !revoked.contains(entry.getKey()))
+                .allMatch(entry -> entry.getValue().enforcedMillis >= wanted);
     }
 
     /**
@@ -128,15 +160,25 @@ public final class FenceState {
                         declared.add(uid);
                     }
                 });
+        Duration duration = handoverMillis.isPresent() ? HANDOVER_DURATION : DURATION;
+        // This write may commit without a response. The enforcer then keeps the deadlines it has.
+        long millis = duration.toMillis();
+        for (String uid : declared) {
+            millis = Math.max(millis, entries.get(uid).enforcedMillis - nowMillis);
+        }
+        Duration stopWithin = watchdogTimeout.plusSeconds(Math.ceilDiv(millis, 1000));
         return new Renewal(
-                nowMillis, new FenceDeclaration(stopWithin, declared, revoked), withdrawn);
+                nowMillis,
+                duration,
+                new FenceDeclaration(stopWithin, declared, revoked),
+                withdrawn);
     }
 
     /** Applies a renewal that the server has confirmed. It counts from when it was sent. */
     public void confirm(Renewal renewal) {
         for (String uid : renewal.declaration().pods()) {
             Entry entry = entries.get(uid);
-            entry.deadlineMillis = renewal.sentMillis() + DURATION.toMillis();
+            entry.deadlineMillis = renewal.sentMillis() + renewal.duration().toMillis();
             entry.declared = true;
         }
         for (String uid : renewal.withdrawn()) {

@@ -7,6 +7,8 @@ import io.trireme.client.lease.FenceDeclaration;
 import io.trireme.node.NodeContext;
 import io.trireme.node.lease.LeaseExtension;
 import io.trireme.node.lease.LeaseTiming;
+import io.trireme.node.lease.NodeLease;
+import io.trireme.node.task.Deadline;
 import io.trireme.node.task.PeriodicTask;
 import io.trireme.node.task.Tasks;
 import io.trireme.node.task.Wakeup;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
@@ -33,6 +36,10 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration IDLE = Duration.ofDays(1);
+    private static final Duration HANDOVER_POLL = Duration.ofMillis(20);
+
+    /** Enough for a renewal that times out at a silent server, and the next one. */
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(6);
 
     private final NodeContext context;
     private final FencedPodsFile file;
@@ -76,6 +83,28 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
     /** The uids of the fenced pods, including those that were deleted while the agent was down. */
     public Set<String> podUids() {
         return locked(state::deadlines).keySet();
+    }
+
+    /**
+     * Gets the fenced pods the time for a restart of the agent. The Lease must still be renewed
+     * during the call. If no server confirms a renewal, the pods keep their deadlines.
+     */
+    public void handOver() throws InterruptedException {
+        synchronized (state) {
+            state.beginHandover(Uptime.millis());
+        }
+        renewNow.run();
+        for (var end = Deadline.in(HANDOVER_TIMEOUT); !end.passed(); end.sleep(HANDOVER_POLL)) {
+            if (locked(state::isHandedOver)) {
+                log.atInfo()
+                        .addKeyValue("seconds", FenceState.HANDOVER_DURATION.toSeconds())
+                        .log("fenced pods run on while the agent is away");
+                return;
+            }
+        }
+        log.atWarn()
+                .addKeyValue("seconds", FenceState.DURATION.toSeconds())
+                .log("cannot extend the Lease; fenced pods stop unless an agent renews it in time");
     }
 
     void request(String uid) {
@@ -124,6 +153,10 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
         }
         FenceState.Renewal renewal = locked(() -> state.prepare(revoked, Uptime.millis()));
         renewal.declaration().writeTo(lease);
+        if (renewal.duration().equals(FenceState.HANDOVER_DURATION)) {
+            // With a short Lease, fast failover would evict the pods during the restart.
+            lease.getSpec().setLeaseDurationSeconds(NodeLease.DURATION_SECONDS);
+        }
         return () -> {
             synchronized (state) {
                 state.confirm(renewal);
@@ -139,14 +172,14 @@ public final class NodeFence implements LeaseExtension, AutoCloseable {
         if (deadlines.isEmpty() && !enforcer.isStarted()) {
             return IDLE;
         }
-        var enforced = new TreeSet<String>();
+        var enforced = new TreeMap<String, Long>();
         try {
             // The agent kills too, in case the enforcer has just failed.
             for (String uid : enforcer.killExpired(deadlines)) {
                 log.atWarn().addKeyValue("uid", uid).log("killed a fenced pod: its lease expired");
             }
-            enforced.addAll(enforcer.supervise(deadlines));
-            enforced.retainAll(onDisk);
+            enforcer.supervise(deadlines).forEach(uid -> enforced.put(uid, deadlines.get(uid)));
+            enforced.keySet().retainAll(onDisk);
         } finally {
             if (locked(() -> state.enforce(enforced))) {
                 renewNow.run();

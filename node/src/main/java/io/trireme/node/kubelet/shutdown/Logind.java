@@ -2,7 +2,11 @@ package io.trireme.node.kubelet.shutdown;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.node.linux.CommandException;
 import io.trireme.node.linux.Commands;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.math.BigInteger;
@@ -17,6 +21,7 @@ import java.util.stream.Stream;
  * passed over D-Bus, which Java's sockets cannot receive.
  */
 public final class Logind {
+    private static final Logger log = LoggerFactory.getLogger(Logind.class);
     private static final String SERVICE = "org.freedesktop.login1";
     private static final String MANAGER = SERVICE + ".Manager";
 
@@ -39,6 +44,19 @@ public final class Logind {
     /** The test of sd_booted(3). */
     public static boolean systemdRuns() {
         return Files.isDirectory(Path.of("/run/systemd/system"));
+    }
+
+    /** Whether systemd is stopping all services. False if it does not say so within a second. */
+    public boolean isSystemStopping() throws InterruptedException {
+        try {
+            var query = List.of("systemctl", "is-system-running");
+            return commands.execute(query, "", Duration.ofSeconds(1))
+                    .stdout()
+                    .startsWith("stopping");
+        } catch (CommandException e) {
+            log.atWarn().addKeyValue("reason", e.getMessage()).log("cannot read systemd's state");
+            return false;
+        }
     }
 
     /** A program that runs until it is closed. */

@@ -136,6 +136,15 @@ final class Housekeeping implements EvictionManager.Host, NodeEvents, AutoClosea
         return archives.map(ImageArchives::hasSynced).orElse(true);
     }
 
+    /** A machine that shuts down gets no time for a restart, so its fenced pods move soon. */
+    private void handOverFence() throws InterruptedException {
+        if (!workers.fence().podUids().isEmpty()
+                && !(Logind.systemdRuns()
+                        && new Logind(List.of(), Logind.DROP_IN).isSystemStopping())) {
+            workers.fence().handOver();
+        }
+    }
+
     private void shuttingDown(boolean value) {
         reporter.update(state -> new NodeState(state.pressure(), value));
         if (!value) {
@@ -189,8 +198,14 @@ final class Housekeeping implements EvictionManager.Host, NodeEvents, AutoClosea
         context.events().warning(reporter.node(), reason, message);
     }
 
+    /** Call it while the reporter still renews the Lease. */
     @Override
     public void close() {
         tasks.close();
+        try {
+            handOverFence();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -159,6 +159,10 @@ public final class PodWorkers implements AutoCloseable {
                 .forEach(PodWorker::inputChanged);
     }
 
+    public NodeFence fence() {
+        return parts.fence();
+    }
+
     public PodControl control() {
         return new WorkerControl(this, parts.statusWriter());
     }

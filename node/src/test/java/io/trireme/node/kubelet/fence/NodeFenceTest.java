@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,12 +32,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 
 /** The gate before a fenced pod's starts, with a real enforcer and a fake API server. */
 @Tag("linux")
 final class NodeFenceTest {
     private static final List<PodAction> START = List.of(new PodAction.RunSandbox(0));
     private static final ObjectKey LEASE = new ObjectKey("kube-node-lease", "n1");
+    private static final LeaseTiming FAST =
+            new LeaseTiming(Duration.ofSeconds(8), Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     @TempDir private Path root;
     private final FakeNode node = new FakeNode();
@@ -133,6 +137,44 @@ final class NodeFenceTest {
         await().atMost(Duration.ofMinutes(1)).until(() -> renew().isEmpty());
     }
 
+    @Test
+    void handoverLastsUntilTheNextAgentHasShortenedTheEnforcersDeadline() throws Exception {
+        open();
+        fence.request(uid);
+        awaitDeclared();
+        var handover =
+                new FutureTask<>(
+                        () -> {
+                            fence.handOver();
+                            return true;
+                        });
+        Thread.startVirtualThread(handover);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> renew().stopWithin().toSeconds() == 90 && enforcersSecondsLeft() > 17);
+        assertTrue(handover.get());
+        assertEquals(
+                40,
+                node.client
+                        .resource(Lease.class)
+                        .require(LEASE)
+                        .getSpec()
+                        .getLeaseDurationSeconds());
+        fence.close();
+
+        open();
+        FenceDeclaration first =
+                await().atMost(Duration.ofMinutes(1)).until(this::renew, next -> !next.isEmpty());
+
+        assertTrue(first.stopWithin().toSeconds() > 17, first::toString);
+        await().atMost(Duration.ofMinutes(1)).until(() -> renew().stopWithin().toSeconds() == 17);
+        assertTrue(enforcersSecondsLeft() <= 17);
+    }
+
+    private long enforcersSecondsLeft() throws IOException {
+        var reader = new Enforcer(root.resolve("run"), root.resolve("cgroup"), Optional.empty());
+        return (reader.readDeadlines().get(uid) - Uptime.millis()) / 1000;
+    }
+
     private void deletePod() throws InterruptedException {
         boolean _ =
                 node.client
@@ -149,8 +191,7 @@ final class NodeFenceTest {
     }
 
     private FenceDeclaration renew() throws InterruptedException {
-        new NodeLease(node.client, "n1", InstantSource.system())
-                .renew("node-uid", LeaseTiming.STANDARD, fence);
+        new NodeLease(node.client, "n1", InstantSource.system()).renew("node-uid", FAST, fence);
         return FenceDeclaration.of(node.client.resource(Lease.class).require(LEASE));
     }
 }
