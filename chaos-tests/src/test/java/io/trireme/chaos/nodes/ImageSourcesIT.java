@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trireme.chaos.cluster.RunningCommand;
-
-import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,47 +22,10 @@ import java.util.List;
 @Tag("root")
 @ExtendWith(SharedNodes.class)
 final class ImageSourcesIT {
-    /** In the cluster's own network namespace, so its ports are free. */
-    private static final String HOST = "172.30.0.11";
-
-    private static final String REGISTRY = HOST + ":5444";
+    private static final String REGISTRY = TestRegistry.HOST + ":5444";
 
     /** Nothing listens there. */
-    private static final String DEAD_REGISTRY = HOST + ":5445";
-
-    private static final String ARCHITECTURE =
-            System.getProperty("os.arch").replace("aarch64", "arm64");
-
-    /** Writes an image as {@code docker save} did before version 25. */
-    private static final String DOCKER_ARCHIVE =
-            """
-    cd "$0" && cp "$(command -v busybox)" sleep && echo "$1" >name && tar cf layer.tar sleep name
-    printf '{"os":"linux","architecture":"%s","rootfs":{"type":"layers","diff_ids":["sha256:%.64s"]}}' "$2" "$(sha256sum layer.tar)" >config.json
-    printf '[{"Config":"config.json","RepoTags":["%s"],"Layers":["layer.tar"]}]' "$1" >manifest.json
-    tar cf app.tar manifest.json config.json layer.tar && gzip -1 -k app.tar
-    """;
-
-    /** Writes an OCI archive for two platforms, and prints the digest of its index. */
-    private static final String OCI_ARCHIVE =
-            """
-    cd "$0" && mkdir -p blobs/sha256 && cp "$(command -v busybox)" sleep && echo "$1" >name
-    blob() {
-      cat >"$1" && sum=$(sha256sum "$1" | cut -c-64) && cp "$1" "blobs/sha256/$sum"
-      printf '"mediaType":"application/vnd.oci.image.%s","digest":"sha256:%s","size":%s' "$1" "$sum" "$(wc -c <"$1")"
-    }
-    head -c 30000000 /dev/urandom >filler
-    tar cf layer.tar sleep name filler && layer=$(gzip -1 <layer.tar | blob layer.v1.tar+gzip)
-    for arch in 386 "$2"; do
-      config=$(printf '{"os":"linux","architecture":"%s","rootfs":{"type":"layers","diff_ids":["sha256:%.64s"]}}' "$arch" "$(sha256sum layer.tar)" | blob config.v1+json)
-      manifest=$(printf '{"schemaVersion":2,"mediaType":"application/vnd.oci.image.manifest.v1+json","config":{%s},"layers":[{%s}]}' "$config" "$layer" | blob manifest.v1+json)
-      entries="$entries${entries:+,}{$manifest,\\"platform\\":{\\"os\\":\\"linux\\",\\"architecture\\":\\"$arch\\"}}"
-    done
-    index=$(printf '{"schemaVersion":2,"mediaType":"application/vnd.oci.image.index.v1+json","manifests":[%s]}' "$entries" | blob index.v1+json)
-    printf '{"schemaVersion":2,"manifests":[{%s,"annotations":{"org.opencontainers.image.ref.name":"%s"}}]}' "$index" "$1" >index.json
-    echo '{"imageLayoutVersion":"1.0.0"}' >oci-layout
-    tar cf app.tar oci-layout index.json blobs
-    printf 'sha256:%.64s' "$(sha256sum index.v1+json)"
-    """;
+    private static final String DEAD_REGISTRY = TestRegistry.HOST + ":5445";
 
     private final RealNodes nodes;
     private final TestNamespace namespace;
@@ -88,8 +48,7 @@ final class ImageSourcesIT {
     @Test
     void archivedImageRunsAndReachesANodeWithoutTheArchive() throws Exception {
         String image = DEAD_REGISTRY + "/" + namespace.name() + ":1";
-        Programs.HOST.output(
-                "sh", "-ec", DOCKER_ARCHIVE, directory.toString(), image, ARCHITECTURE);
+        TestImages.writeDockerArchive(directory, image);
         byte[] plain = Files.readAllBytes(directory.resolve("app.tar"));
         createPod("first", "node-1", image, "Never", "");
         createPod("second", "node-3", image, "Never", "");
@@ -111,15 +70,48 @@ final class ImageSourcesIT {
         awaitEvent("replacement", "Pulled", "from node node-");
     }
 
+    @Tag("add-ons")
+    @Test
+    void agentThatDiesDuringATransferLeavesNoNameForLayersThatAreNotUnpacked() throws Exception {
+        String name = DEAD_REGISTRY + "/" + namespace.name();
+        String image = name + "@" + TestImages.writeOciArchive(directory, name + ":1");
+        Files.copy(directory.resolve("app.tar"), archiveOn("node-1"));
+        createPod("first", "node-1", image, "Never", "");
+        namespace.awaitReady("first");
+        ProcessHandle agent = nodes.cluster().process("node-2-agent");
+
+        try (var events =
+                nodes.on("node-2").start("timeout", "120", "ctr", "-n=k8s.io", "events")) {
+            createPod("second", "node-2", image, "IfNotPresent", "");
+            // containerd announces the image, and then unpacks it.
+            assertTrue(
+                    events.awaitLine(line -> line.contains("/images/create"), TestNamespace.LIMIT)
+                            .isPresent());
+            List<ProcessHandle> children = agent.children().toList();
+            agent.destroyForcibly();
+            children.forEach(ProcessHandle::destroyForcibly);
+        }
+
+        String check = nodes.on("node-2").output("ctr", "-n=k8s.io", "images", "check");
+        assertTrue(
+                check.lines()
+                        .filter(line -> line.startsWith(name))
+                        .allMatch(line -> line.strip().endsWith("true")),
+                check);
+        await().until(() -> !agent.isAlive());
+        nodes.cluster().restart();
+        assertEquals(image, awaitImageId("second"));
+    }
+
     /** Transfers of images without a known manifest rely on this check of containerd's. */
     @Tag("add-ons")
     @Test
     void layerThatDiffersFromItsConfigurationNeverRuns() throws Exception {
         String image = DEAD_REGISTRY + "/" + namespace.name() + ":1";
+        TestImages.writeDockerArchive(directory, image);
         String damage =
-                "echo other >name && tar cf layer.tar sleep name && tar cf app.tar *.json layer.tar";
-        Programs.HOST.output(
-                "sh", "-ec", DOCKER_ARCHIVE + damage, directory.toString(), image, ARCHITECTURE);
+                "cd $0 && echo other >name && tar cf layer.tar sleep name && tar cf app.tar *.json layer.tar";
+        Programs.HOST.output("sh", "-ec", damage, directory.toString());
 
         Files.copy(directory.resolve("app.tar"), archiveOn("node-2"));
         awaitNodeEvent("node-2", "ImageArchiveFailed", "wrong diff id");
@@ -138,7 +130,7 @@ final class ImageSourcesIT {
     @Test
     void ociArchiveIsFoundByItsShortNameAndItsDigest() throws Exception {
         String name = namespace.name();
-        String digest = writeOciArchive(name + ":1");
+        String digest = TestImages.writeOciArchive(directory, name + ":1");
 
         Files.copy(directory.resolve("app.tar"), archiveOn("node-2"));
         createPod("by-tag", "node-2", name + ":1", "Never", "");
@@ -153,12 +145,14 @@ final class ImageSourcesIT {
     void privateImageComesFromANodeOnlyWhileItsRegistryIsUnavailable() throws Exception {
         String name = REGISTRY + "/team/app";
         String image = name + ":1";
-        String digest = writeOciArchive(image);
+        String digest = TestImages.writeOciArchive(directory, image);
         createSecret("right", "secret");
         createSecret("wrong", "guess");
+        var registry = new TestRegistry(nodes, directory, REGISTRY, "secret");
 
-        try (var _ = startRegistry()) {
-            push(image);
+        try (var _ = registry.start()) {
+            configureRegistries();
+            assertEquals(digest, registry.push(image));
             createPod("first", "node-1", image, "IfNotPresent", "right");
             namespace.awaitReady("first");
             createPod("second", "node-3", image, "IfNotPresent", "right");
@@ -202,14 +196,8 @@ final class ImageSourcesIT {
         }
     }
 
-    private String writeOciArchive(String image) throws Exception {
-        return Programs.HOST.output(
-                "sh", "-ec", OCI_ARCHIVE, directory.toString(), image, ARCHITECTURE);
-    }
-
     /** The nodes trust the registry, and use it as a mirror, by their registries.yaml alone. */
-    private RunningCommand startRegistry() throws Exception {
-        AddOns.certify(directory, "IP:" + HOST);
+    private void configureRegistries() throws IOException {
         Files.writeString(
                 nodes.cluster().folder().resolve("registries.yaml"),
                 """
@@ -218,48 +206,14 @@ final class ImageSourcesIT {
                   %3$s: {mirrors: ['https://%1$s']}
                 """
                         .formatted(REGISTRY, namespace.name(), DEAD_REGISTRY));
-        Files.writeString(
-                directory.resolve("users"),
-                "ci:" + OpenBSDBCrypt.generate("secret".toCharArray(), new byte[16], 4));
-        Path config =
-                Files.writeString(
-                        directory.resolve("registry.yaml"),
-                        """
-    version: 0.1
-    storage: {filesystem: {rootdirectory: %1$s/data}}
-    auth: {htpasswd: {realm: test, path: %1$s/users}}
-    http: {addr: '%2$s', tls: {certificate: %1$s/tls.crt, key: %1$s/tls.key}}
-    """
-                                .formatted(directory, REGISTRY));
-        return nodes.onGateway()
-                .start(AddOns.require("docker-registry", "Debian"), "serve", config.toString());
-    }
-
-    /** Pushes from a namespace of containerd that pods do not use. */
-    private void push(String image) throws Exception {
-        await().until(() -> nodes.onGateway().output("ss", "-ltn").contains(REGISTRY));
         for (String registry : List.of(REGISTRY, DEAD_REGISTRY)) {
             Path hosts = nodes.cluster().folder().resolve("certs.d/" + registry + "/hosts.toml");
             await().until(() -> Files.exists(hosts));
         }
-        String script =
-                """
-                cd "$0" && ctr images import --all-platforms --no-unpack app.tar
-                ctr images push --user ci:secret --hosts-dir "$0/../certs.d" "$1"
-                """;
-        nodes.on("node-1").output("sh", "-ec", script, directory.toString(), image);
     }
 
     private void createSecret(String name, String password) throws Exception {
-        namespace.kubectl("delete", "secret", name, "--ignore-not-found");
-        namespace.kubectl(
-                "create",
-                "secret",
-                "docker-registry",
-                name,
-                "--docker-server=" + HOST + ":*",
-                "--docker-username=ci",
-                "--docker-password=" + password);
+        TestRegistry.createSecret(namespace, name, TestRegistry.HOST + ":*", password);
     }
 
     private void createPod(String name, String node, String image, String policy, String secret) {

@@ -4,13 +4,11 @@ import static io.trireme.chaos.nodes.TestNamespace.await;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trireme.chaos.cluster.RunningCommand;
-
-import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,10 +19,7 @@ import java.util.stream.Stream;
 @Tag("root")
 @ExtendWith(SharedNodes.class)
 final class RegistryIT {
-    /** In the cluster's own network namespace, so the port is free. */
-    private static final String HOST = "172.30.0.11";
-
-    private static final String REGISTRY = HOST + ":5443";
+    private static final String REGISTRY = TestRegistry.HOST + ":5443";
     private static final String IMAGE = REGISTRY + "/team/app";
     private static final String PASSWORD = "p:a ss/word";
 
@@ -39,11 +34,14 @@ final class RegistryIT {
     @Test
     void podsPullWithTheirSecretsAndFailuresAreExplained() throws Exception {
         Path directory = Files.createDirectory(nodes.cluster().folder().resolve(namespace.name()));
-        createSecret("right", PASSWORD);
-        createSecret("wrong", "guess");
+        TestRegistry.createSecret(namespace, "right", REGISTRY, PASSWORD);
+        TestRegistry.createSecret(namespace, "wrong", REGISTRY, "guess");
+        TestImages.writeDockerArchive(directory, IMAGE + ":1");
+        var registry = new TestRegistry(nodes, directory, REGISTRY, PASSWORD);
 
-        try (var _ = startRegistry(directory)) {
-            String digest = push(directory);
+        try (var _ = registry.start()) {
+            trust(directory.resolve("tls.crt"));
+            String digest = registry.push(IMAGE + ":1");
             createPod("by-tag", ":1", "right");
             createPod("by-digest", "@" + digest, "right");
             createPod("second-secret", ":1", "wrong", "right");
@@ -62,61 +60,11 @@ final class RegistryIT {
         awaitPullFailure("registry-down", REGISTRY + ": connect: connection refused");
     }
 
-    private RunningCommand startRegistry(Path directory) throws Exception {
-        AddOns.certify(directory, "IP:" + HOST);
+    /** containerd reads a registry's CA from its directory, without the agent's help. */
+    private void trust(Path certificate) throws IOException {
         Path trusted =
                 Files.createDirectories(nodes.cluster().folder().resolve("certs.d/" + REGISTRY));
-        Files.write(trusted.resolve("ca.crt"), Files.readAllBytes(directory.resolve("tls.crt")));
-        Files.writeString(
-                directory.resolve("users"),
-                "ci:" + OpenBSDBCrypt.generate(PASSWORD.toCharArray(), new byte[16], 4));
-        Path config =
-                Files.writeString(
-                        directory.resolve("registry.yaml"),
-                        """
-    version: 0.1
-    storage: {filesystem: {rootdirectory: %1$s/data}}
-    auth: {htpasswd: {realm: test, path: %1$s/users}}
-    http: {addr: '%2$s', tls: {certificate: %1$s/tls.crt, key: %1$s/tls.key}}
-    """
-                                .formatted(directory, REGISTRY));
-        return nodes.onGateway()
-                .start(AddOns.require("docker-registry", "Debian"), "serve", config.toString());
-    }
-
-    /** Pushes an image that has only {@code /sleep}, and returns its digest. */
-    private String push(Path directory) throws Exception {
-        await().until(() -> nodes.onGateway().output("ss", "-ltn").contains(REGISTRY));
-        String script =
-                """
-    cd "$0" && cp "$(command -v busybox)" sleep && tar cf layer.tar sleep
-    printf '{"os":"linux","architecture":"%s","rootfs":{"type":"layers","diff_ids":["sha256:%.64s"]}}' "$3" "$(sha256sum layer.tar)" >config.json
-    printf '[{"Config":"config.json","RepoTags":["%s"],"Layers":["layer.tar"]}]' "$1" >manifest.json
-    tar c layer.tar config.json manifest.json | ctr images import --no-unpack - >&2
-    ctr images push --user "ci:$2" --hosts-dir ../certs.d "$1" >&2
-    ctr images list | grep -o 'sha256:[0-9a-f]*'
-    """;
-        String architecture = System.getProperty("os.arch").replace("aarch64", "arm64");
-        return nodes.on("node-1")
-                .output(
-                        "sh",
-                        "-ec",
-                        script,
-                        directory.toString(),
-                        IMAGE + ":1",
-                        PASSWORD,
-                        architecture);
-    }
-
-    private void createSecret(String name, String password) throws Exception {
-        namespace.kubectl(
-                "create",
-                "secret",
-                "docker-registry",
-                name,
-                "--docker-server=" + REGISTRY,
-                "--docker-username=ci",
-                "--docker-password=" + password);
+        Files.write(trusted.resolve("ca.crt"), Files.readAllBytes(certificate));
     }
 
     private void createPod(String name, String version, String... secrets) {

@@ -121,17 +121,17 @@ public final class ImageFetcher implements PeerImages {
                         : new IOException(status + " " + new String(text, UTF_8).strip());
             }
         }
+        String provisional = ImageStream.provisionalName(image);
+        var names = new ArrayList<String>();
         try (InputStream body = connection.getInputStream()) {
-            ctr.importArchive(archive -> ImageStream.receive(body, image, digest, archive));
-        } catch (Ctr.FailedException e) {
-            // containerd names an image before it unpacks the layers, which may then be wrong.
-            try {
-                ctr.untag(image.canonical());
-            } catch (IOException second) {
-                throw new IOException(e.getMessage() + "; " + second.getMessage(), e);
-            }
-            throw e;
+            ctr.importArchive(
+                    archive -> names.addAll(ImageStream.receive(body, image, digest, archive)));
         }
+        // A transfer that ends before this line leaves an unused image for garbage collection.
+        for (String name : names) {
+            ctr.tag(provisional, name);
+        }
+        ctr.untag(provisional);
     }
 
     /** Unlike the JDK's newer client, this one has a timeout for each read of the body. */

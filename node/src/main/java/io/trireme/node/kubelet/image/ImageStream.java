@@ -72,20 +72,22 @@ final class ImageStream {
 
     /**
      * Verifies a stream and writes it as an OCI archive. The archive's index comes last, so a
-     * failed one cannot be imported.
+     * failed one cannot be imported. It gives the image only its {@link #provisionalName}.
      *
      * @param digest of the top manifest or index. For a tag it may be that of the configuration,
      *     which is all that identifies an image from {@code docker save}. The configuration has the
      *     digests of the unpacked layers, which containerd verifies.
+     * @return the names that the image is to get once it is unpacked
      */
-    static void receive(InputStream in, ImageReference image, String digest, OutputStream archive)
+    static List<String> receive(
+            InputStream in, ImageReference image, String digest, OutputStream archive)
             throws IOException {
         ImageStream received = readDocuments(new DataInputStream(in));
         List<byte[]> documents = received.documents;
         InputStream blobs = in;
         var names = new ArrayList<>(List.of(image.canonical()));
         if (Manifests.describe(documents.getFirst()).digest().equals(digest)) {
-            names.add(image.withDigest(digest).canonical());
+            names.addFirst(image.withDigest(digest).canonical());
         } else if (image.findDigest().isEmpty()
                 && received.blobs.getFirst().digest().equals(digest)) {
             // Nothing vouches for the sender's manifest, and containerd might read more into it.
@@ -110,9 +112,17 @@ final class ImageStream {
             Tar.write(archive, path(Manifests.describe(document)), document);
         }
         Descriptor root = Manifests.describe(documents.getFirst());
-        Tar.write(
-                archive, "index.json", Manifests.indexOf(root, names.stream().distinct().toList()));
+        Tar.write(archive, "index.json", Manifests.indexOf(root, provisionalName(image)));
         Tar.writeEnd(archive);
+        return names.stream().distinct().toList();
+    }
+
+    /**
+     * containerd names an image before it unpacks and verifies the layers. CRI takes a name of this
+     * form for an image's ID, so it neither lists the name nor finds an image by it.
+     */
+    static String provisionalName(ImageReference image) {
+        return "sha256:" + Hashing.sha256().hashString("transfer of " + image.canonical(), UTF_8);
     }
 
     private static ImageStream readDocuments(DataInputStream in) throws IOException {

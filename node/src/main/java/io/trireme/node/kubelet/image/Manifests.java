@@ -101,14 +101,11 @@ final class Manifests {
     }
 
     /** The {@code index.json} of an archive with one image. */
-    static byte[] indexOf(Descriptor root, List<String> names) {
+    static byte[] indexOf(Descriptor root, String name) {
+        ObjectNode entry = root.toJson();
+        entry.putObject("annotations").put("io.containerd.image.name", name);
         var index = object().put("schemaVersion", 2);
-        var entries = index.putArray("manifests");
-        for (String name : names) {
-            ObjectNode entry = root.toJson();
-            entry.putObject("annotations").put("io.containerd.image.name", name);
-            entries.add(entry);
-        }
+        index.putArray("manifests").add(entry);
         return JsonMapper.shared().writeValueAsBytes(index);
     }
 

@@ -72,9 +72,9 @@ final class ImageStreamTest implements ImageStream.Store {
         return stream.toByteArray();
     }
 
-    private void receive(byte[] stream, String image, String digest) throws IOException {
+    private List<String> receive(byte[] stream, String image, String digest) throws IOException {
         archive.reset();
-        ImageStream.receive(
+        return ImageStream.receive(
                 new ByteArrayInputStream(stream),
                 ImageReference.parse(image).orElseThrow(),
                 digest,
@@ -97,11 +97,12 @@ final class ImageStreamTest implements ImageStream.Store {
     }
 
     @Test
-    void imageGetsItsTagAndItsDigestAsNames() throws Exception {
-        receive(send(index), "app:1", index);
+    void tagAndDigestAreNamesForLaterAndNotInTheArchive() throws Exception {
+        List<String> names = receive(send(index), "app:1", index);
 
+        assertEquals(List.of("docker.io/library/app@" + index, "docker.io/library/app:1"), names);
         assertEquals(
-                List.of("docker.io/library/app:1", "docker.io/library/app@" + index),
+                List.of(ImageStream.provisionalName(ImageReference.parse("app:1").orElseThrow())),
                 entries().findValuesAsString("io.containerd.image.name"));
         for (String digest : List.of(index, manifest, config, layer)) {
             assertArrayEquals(blobs.get(digest), file("blobs/" + digest.replace(':', '/')));
@@ -137,7 +138,8 @@ final class ImageStreamTest implements ImageStream.Store {
     void manifestIsRebuiltWhenOnlyTheConfigurationIsKnown() throws Exception {
         String padded = manifest(entry(layer, LAYER), ",`Config`:{`digest`:`smuggled`}");
 
-        receive(send(index(padded)), "app:1", config);
+        assertEquals(
+                List.of("docker.io/library/app:1"), receive(send(index(padded)), "app:1", config));
 
         assertEquals(1, entries().size());
         assertFalse(archive.toString(ISO_8859_1).contains("smuggled"));
