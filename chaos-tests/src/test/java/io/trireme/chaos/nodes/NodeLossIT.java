@@ -45,13 +45,7 @@ final class NodeLossIT {
     @Test
     void trafficLeavesAnUnpluggedNodeButNotAStoppedAgent() throws Exception {
         createServices();
-        for (String node : RealNodes.NAMES) {
-            await().ignoreExceptions()
-                    .until(
-                            () ->
-                                    metric(node, "unknown_nodes") + metric(node, "suspected_nodes")
-                                            == 0);
-        }
+        awaitAllPeersAlive();
         await().until(this::responders, RealNodes.NAMES::equals);
         double byClient = metric(CLIENT, "suspicions_total");
         double byVictim = metric(VICTIM, "suspicions_total");
@@ -81,6 +75,42 @@ final class NodeLossIT {
                 byVictim,
                 await().ignoreExceptions()
                         .until(() -> metric(VICTIM, "suspicions_total"), _ -> true));
+    }
+
+    @Test
+    @Tag("chaos")
+    void firewallOnTheProbesPortIsNamedAndCausesNoSuspicion() throws Exception {
+        awaitAllPeersAlive();
+        double suspicions = metric(CLIENT, "suspicions_total");
+        var blocked =
+                nodes.client()
+                        .v1()
+                        .events()
+                        .inAnyNamespace()
+                        .withField("involvedObject.name", VICTIM)
+                        .withField("reason", "PeerPortBlocked");
+
+        nodes.on(VICTIM)
+                .output(
+                        "nft",
+                        "add table inet firewall; add chain inet firewall in { type filter hook input priority 0; }; add rule inet firewall in tcp dport 10053 drop");
+        try {
+            await().until(() -> blocked.list().getItems().size() == SURVIVORS.size());
+        } finally {
+            nodes.on(VICTIM).output("nft", "delete table inet firewall");
+        }
+
+        assertEquals(suspicions, metric(CLIENT, "suspicions_total"));
+    }
+
+    private void awaitAllPeersAlive() {
+        for (String node : RealNodes.NAMES) {
+            await().ignoreExceptions()
+                    .until(
+                            () ->
+                                    metric(node, "unknown_nodes") + metric(node, "suspected_nodes")
+                                            == 0);
+        }
     }
 
     private void stopAgentForAWhile() throws Exception {

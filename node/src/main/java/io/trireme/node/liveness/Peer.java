@@ -23,7 +23,7 @@ record Peer(String name, InetAddress address) {
                 .map(address -> new Peer(node.getMetadata().getName(), address));
     }
 
-    private static boolean isReporting(Node node) {
+    static boolean isReporting(Node node) {
         return node.getStatus() != null
                 && node.getStatus().getConditions().stream()
                         .anyMatch(

@@ -33,6 +33,9 @@ public final class PeerLiveness implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerLiveness.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
+    /** The second port of the probes. Image transfers need it open between the nodes. */
+    private static final int KUBELET_PORT = 10250;
+
     /** Further hints are dropped. Each one comes from many nodes. */
     private static final int HINTS_QUEUED_MAX = 1024;
 
@@ -45,6 +48,7 @@ public final class PeerLiveness implements AutoCloseable {
     private final Prober prober;
     private final HintSocket hintSocket;
     private final SuspicionReporter reporter;
+    private final ProbeWarnings warnings;
     private final ControlPlaneCheck controlPlane;
     private final LivenessMetrics metrics;
     private final BlockingQueue<Hint> hints = new ArrayBlockingQueue<>(HINTS_QUEUED_MAX);
@@ -68,9 +72,10 @@ public final class PeerLiveness implements AutoCloseable {
         this.nodes = context.informers().informer(Node.class);
         this.listener = listener;
         this.detector = new FailureDetector(self);
-        this.prober = new Prober(self.address(), port, detector::responded);
+        this.prober = new Prober(self.address(), port, KUBELET_PORT, detector::responded);
         this.hintSocket = new HintSocket(self.address(), port);
         this.reporter = new SuspicionReporter(context, nodes);
+        this.warnings = new ProbeWarnings(context, nodes, port);
         this.controlPlane = new ControlPlaneCheck(context);
         this.metrics = new LivenessMetrics(context.metrics());
     }
@@ -202,7 +207,9 @@ public final class PeerLiveness implements AutoCloseable {
             }
             suspects = current;
         }
-        reporter.report(List.copyOf(detector.suspectsToReport()));
+        List<String> reported = List.copyOf(detector.suspectsToReport());
+        reporter.report(reported);
+        warnings.update(prober.filtered(), reported, nowMillis());
         if (detector.isCutOff() && !metrics.cutOff) {
             log.atWarn()
                     .addKeyValue("port", hintSocket.port())

@@ -9,8 +9,11 @@ import org.junit.jupiter.api.Timeout;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** Probes of the real kernel, on loopback. */
 @Tag("linux")
@@ -42,8 +45,42 @@ final class ProberTest {
         assertEquals(200, responses.size());
     }
 
+    /** A listener whose queue is full drops handshakes, as a firewall does. */
+    @Test
+    void peerThatDropsProbesRespondsAtTheSecondPort() throws IOException {
+        try (var full = new ServerSocket(0, 1, PEER.address());
+                var _ = new Socket(PEER.address(), full.getLocalPort());
+                var _ = new Socket(PEER.address(), full.getLocalPort());
+                var open = new ServerSocket(0, 20, PEER.address());
+                var prober =
+                        new Prober(
+                                PEER.address(),
+                                full.getLocalPort(),
+                                open.getLocalPort(),
+                                (peer, _) -> responses.add(peer))) {
+            prober.probe(PEER);
+            prober.poll(100);
+            assertEquals(List.of(), responses);
+
+            probeUntil(prober, () -> !responses.isEmpty());
+            assertEquals(Set.of("peer"), prober.filtered());
+
+            full.accept().close();
+            full.accept().close();
+            probeUntil(prober, () -> prober.filtered().isEmpty());
+        }
+    }
+
+    private static void probeUntil(Prober prober, BooleanSupplier done) throws IOException {
+        while (!done.getAsBoolean()) {
+            prober.probe(PEER);
+            prober.poll(200);
+        }
+    }
+
     private void probe(int port, int times) throws IOException {
-        try (var prober = new Prober(PEER.address(), port, (peer, _) -> responses.add(peer))) {
+        try (var prober =
+                new Prober(PEER.address(), port, port, (peer, _) -> responses.add(peer))) {
             for (int i = 0; i < times; i++) {
                 prober.probe(PEER);
                 if (responses.size() <= i) {
