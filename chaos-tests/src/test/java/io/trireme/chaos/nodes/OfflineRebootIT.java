@@ -11,6 +11,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,8 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 
-/** Both nodes of a cluster lose power, and return while they cannot use any server. */
-@Tag("chaos")
+/** Nodes lose power, and return while they cannot use any server. */
 @Tag("root")
 final class OfflineRebootIT {
     private static final List<String> NODES = List.of("node-1", "node-2");
@@ -31,11 +31,45 @@ final class OfflineRebootIT {
     private static final List<String> WAITING = List.of("fenced", "with-secret", "member-0");
     private static final String SAVED_STATE = "/var/lib/trireme/agent/saved-state";
     private static final String PASSWORD_BASE64 = "Y29ycmVjdC1ob3JzZQ==";
+    private static final String POLL =
+            "while :; do echo $(timeout 2 wget -qO- http://web || echo failed) >>/out/$HOSTNAME.calls; "
+                    + "cat /var/run/secrets/kubernetes.io/serviceaccount/token >/out/$HOSTNAME.token; sleep 0.3; done";
 
     private RealNodes nodes;
     private TestNamespace namespace;
 
     @Test
+    @ExtendWith(SharedNodes.class)
+    void podsServiceAndDnsStartWithoutAServer(RealNodes shared, TestNamespace own)
+            throws Exception {
+        nodes = shared;
+        namespace = own;
+        createWebAndClient("node-1");
+        String web = '"' + namespace.awaitReady("web").getStatus().getPodIP() + '"';
+        namespace.awaitReady("client");
+        // A new agent saves at once, while a running one may rest for 30 s.
+        nodes.cluster().kill("node-1-agent");
+        nodes.cluster().restart();
+        await().until(() -> isSaved("node-1", "web") && isSaved("node-1", "client"));
+        await().until(() -> saved("node-1", "endpointslices").contains(web));
+        long returns = countInLog("node-1", "replacing the saved state");
+
+        cutPowerAndServers(List.of("node-1"));
+        try {
+            startStoppedProcesses();
+            awaitCalls();
+            assertTrue(token().endsWith(".offline"));
+        } finally {
+            nodes.onGateway().output("nft", "delete table ip outage");
+        }
+
+        await().until(() -> countInLog("node-1", "replacing the saved state") > returns);
+        nodes.cluster().restart();
+        assertEquals(List.of("started"), namespace.lines("node-1", "web"));
+    }
+
+    @Test
+    @Tag("chaos")
     void applicationReturnsWithoutAControlPlaneAndIsReconciledLater() throws Exception {
         try (var own = RealNodes.up(3, NODES.size())) {
             nodes = own;
@@ -57,7 +91,8 @@ final class OfflineRebootIT {
         }
     }
 
-    private void createApplication() throws Exception {
+    /** Creates a Service with a policy, its pod, and a client on node-1. */
+    private void createWebAndClient(String webNode) {
         namespace.create(
                 """
                 apiVersion: v1
@@ -84,12 +119,13 @@ final class OfflineRebootIT {
                     resources: {requests: {storage: 1Mi}}
                 """
                         .formatted(PASSWORD_BASE64));
-        String poll =
-                "while :; do echo $(timeout 2 wget -qO- http://web || echo failed) >>/out/$HOSTNAME.calls; "
-                        + "cat /var/run/secrets/kubernetes.io/serviceaccount/token >/out/$HOSTNAME.token; sleep 0.3; done";
-        createPod("web", "node-2", "mkdir -p /w; echo $TEXT >/w/index.html; httpd -f -h /w", "");
-        createPod("client", "node-1", poll, "");
-        createPod("stranger", "node-1", poll, "");
+        createPod("web", webNode, "mkdir -p /w; echo $TEXT >/w/index.html; httpd -f -h /w", "");
+        createPod("client", "node-1", POLL, "");
+    }
+
+    private void createApplication() throws Exception {
+        createWebAndClient("node-2");
+        createPod("stranger", "node-1", POLL, "");
         for (String pod : List.of("moved", "deleted", "with-secret")) {
             createPod(pod, "node-1", "sleep 86400", "");
         }
@@ -173,8 +209,15 @@ final class OfflineRebootIT {
     }
 
     private void rebootWithoutServers() throws Exception {
-        String addresses = nodes.address("node-1") + ", " + nodes.address("node-2");
-        for (String node : NODES) {
+        cutPowerAndServers(NODES);
+        namespace.client().pods().withName("moved").withGracePeriod(0).delete();
+        startStoppedProcesses();
+    }
+
+    /** It also removes what the nodes' pods have written. */
+    private void cutPowerAndServers(List<String> names) throws Exception {
+        String addresses = String.join(", ", names.stream().map(nodes::address).toList());
+        for (String node : names) {
             nodes.cluster().kill(node);
             Path output = nodes.cluster().folder().resolve(node + "/tmp/" + namespace.name());
             try (var files = Files.newDirectoryStream(output)) {
@@ -189,8 +232,6 @@ final class OfflineRebootIT {
                         "add table ip outage; add chain ip outage input { type filter hook input priority 0; }; "
                                 + "add rule ip outage input ip saddr { %s } reject"
                                         .formatted(addresses));
-        namespace.client().pods().withName("moved").withGracePeriod(0).delete();
-        startStoppedProcesses();
     }
 
     /** The command fails if a node is not ready by then, and leaves all processes running. */
