@@ -8,7 +8,6 @@ import io.trireme.chaos.cluster.TriremeScript;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,8 +18,6 @@ import java.util.Map;
  * whether saturated cores pass for one. The exit code is 1 if a goal is missed.
  */
 public final class NodeFailoverTime {
-    private static final String SUSPICIONS = "trireme_peer_liveness_suspicions_total ";
-
     private enum Preset {
         STANDARD,
         FAST
@@ -59,9 +56,13 @@ public final class NodeFailoverTime {
 
     private void measure(Preset preset) throws IOException, InterruptedException {
         String name = preset.name().toLowerCase(Locale.ROOT);
-        int rounds = given.count("rounds");
+        int rounds = given.countOrNone("rounds");
         int minutes = given.countOrNone("minutes");
-        int spinners = given.count("spinners");
+        int spinners = given.countOrNone("spinners");
+        boolean saturates = preset == Preset.STANDARD && minutes > 0;
+        if (rounds == 0 && !saturates) {
+            return;
+        }
         try (var cluster =
                 RunningCluster.up(
                         TriremeScript.require(),
@@ -70,8 +71,11 @@ public final class NodeFailoverTime {
                         3,
                         "containerd",
                         "--set=node-failover=" + name)) {
-            if (preset == Preset.STANDARD && minutes > 0) {
-                saturate(cluster, minutes, spinners);
+            if (saturates) {
+                results.addAll(new FalseAlarms(cluster).count(minutes, spinners));
+            }
+            if (rounds == 0) {
+                return;
             }
             var requests = new ArrayList<Double>();
             var slices = new ArrayList<Double>();
@@ -98,47 +102,5 @@ public final class NodeFailoverTime {
                                 "a stateless replacement serves, fast", "s", 12, replacements));
             }
         }
-    }
-
-    private void saturate(RunningCluster cluster, int minutes, int spinners)
-            throws IOException, InterruptedException {
-        double before = suspicions(cluster);
-        var threads = new ArrayList<Thread>();
-        for (int i = 0; i < spinners; i++) {
-            threads.add(Thread.ofPlatform().name("spinner").daemon().start(NodeFailoverTime::spin));
-        }
-        try {
-            Thread.sleep(Duration.ofMinutes(minutes));
-        } finally {
-            threads.forEach(Thread::interrupt);
-        }
-        String name = "nodes wrongly suspected in " + minutes + " min on saturated cores";
-        results.add(new Measurement(name, "nodes", 1, List.of(suspicions(cluster) - before)));
-        System.err.println(results.getLast().row());
-    }
-
-    private static void spin() {
-        while (!Thread.currentThread().isInterrupted()) {
-            Thread.onSpinWait();
-        }
-    }
-
-    private static double suspicions(RunningCluster cluster)
-            throws IOException, InterruptedException {
-        double sum = 0;
-        for (String node : List.of("node-1", "node-2", "node-3")) {
-            sum +=
-                    cluster.kubectl()
-                            .run("get", "--raw", "/api/v1/nodes/" + node + "/proxy/metrics")
-                            .requireSuccess()
-                            .out()
-                            .lines()
-                            .filter(line -> line.startsWith(SUSPICIONS))
-                            .mapToDouble(
-                                    line -> Double.parseDouble(line.substring(SUSPICIONS.length())))
-                            .findFirst()
-                            .orElseThrow();
-        }
-        return sum;
     }
 }
