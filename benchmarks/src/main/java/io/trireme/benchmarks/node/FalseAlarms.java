@@ -27,12 +27,18 @@ final class FalseAlarms {
      * @param spinners the number of busy threads; 0 relies on the machine's other load
      */
     List<Measurement> count(int minutes, int spinners) throws IOException, InterruptedException {
+        kubectl.run("wait", "--for=create", "serviceaccount/default").requireSuccess();
         for (String node : NODES) {
             kubectl.runWithInput(fencedPod(node), "create", "-f", "-").requireSuccess();
         }
         for (String node : NODES) {
             // A peer that has never responded could not be suspected.
-            var _ = awaitMetrics(node, text -> value(text, "unknown_nodes") == 0);
+            var _ =
+                    awaitMetrics(
+                            node,
+                            text ->
+                                    value(text, "probes_total") > 0
+                                            && value(text, "unknown_nodes") == 0);
         }
         double kills = kills();
         double suspicions = suspicions();
