@@ -45,7 +45,8 @@ public final class AgentCommand implements Callable<Integer> {
             requireRoot(config, new UnixSystem().getUid());
             var agent = Agent.open(config, InstantSource.system(), new SecureRandom());
             var node = agent.context();
-            AgentHints.follow(node.nodeName(), node.client(), node.informers(), config.dataDirectory());
+            AgentHints.follow(
+                    node.nodeName(), node.client(), node.informers(), config.dataDirectory());
             FactsPublisher.start(node, config.dataDirectory());
             Foreground.run(agent);
             return 0;

@@ -3,8 +3,8 @@ package io.trireme.deploy.command;
 import io.trireme.deploy.host.Host;
 import io.trireme.deploy.host.HostExtension;
 import io.trireme.deploy.host.Runner;
-import io.trireme.deploy.host.settings.SettingsRestart;
 import io.trireme.deploy.host.rotation.KubeconfigRenewal;
+import io.trireme.deploy.host.settings.SettingsRestart;
 import io.trireme.deploy.host.upgrade.UpgradeExtension;
 
 import picocli.CommandLine.Command;

@@ -73,11 +73,21 @@ final class OperationWiring {
         kinds.add(new RestartKind(runners.isLocal(), parts.admin()));
         settings.register(parts, this::findOperation, kinds, routes);
         rotation = addRotation(kinds);
-        var upgrades = new Upgrades(parts.config(), parts.store(), parts.backups(), parts.resources().reader());
+        var upgrades =
+                new Upgrades(
+                        parts.config(), parts.store(), parts.backups(), parts.resources().reader());
         kinds.addAll(upgrades.kinds());
 
-        operations = new Operations(parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
-        observers.add(new TaskNotifier(operations, parts.config().name(), runners, parts.resources().reader(), parts.admin()));
+        operations =
+                new Operations(
+                        parts.store(), parts.config().clusterId(), cluster, kinds, parts.clock());
+        observers.add(
+                new TaskNotifier(
+                        operations,
+                        parts.config().name(),
+                        runners,
+                        parts.resources().reader(),
+                        parts.admin()));
         routes.add(new OperationRoutes(operations)::before);
         parts.monitor().extendDocuments(this::describe);
 
@@ -89,7 +99,15 @@ final class OperationWiring {
     }
 
     private CaRotation addRotation(List<OperationKind> kinds) {
-        var added = new CaRotation(new CaRotation.Parts(parts.config(), parts.store(), parts.certificates(), parts.resources().reader(), parts.admin(), parts.clock()));
+        var added =
+                new CaRotation(
+                        new CaRotation.Parts(
+                                parts.config(),
+                                parts.store(),
+                                parts.certificates(),
+                                parts.resources().reader(),
+                                parts.admin(),
+                                parts.clock()));
         kinds.add(added);
         observers.add(added);
         routes.add(added::before);
@@ -99,7 +117,13 @@ final class OperationWiring {
     }
 
     private Addons addAddons() {
-        var added = new Addons(parts.encryption().store(), parts.resources().reader(), parts.resources().catalog(), parts.admin(), parts.config().network().loadBalancerPool());
+        var added =
+                new Addons(
+                        parts.encryption().store(),
+                        parts.resources().reader(),
+                        parts.resources().catalog(),
+                        parts.admin(),
+                        parts.config().network().loadBalancerPool());
         routes.add(new AddonRoutes(added, parts.resources().authorizer())::before);
         parts.monitor().extendDocuments(added::addWarnings);
         return added;

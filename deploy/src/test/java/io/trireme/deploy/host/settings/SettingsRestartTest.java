@@ -86,11 +86,6 @@ final class SettingsRestartTest {
         public void restartAgent(Attempt attempt) {
             throw new AssertionError("no agent");
         }
-
-        @Override
-        public void useLauncher(Path launcher) {
-            throw new AssertionError("no other build");
-        }
     }
 
     private void run(String action, String change) throws Exception {
