@@ -60,7 +60,7 @@ public final class RunnerStarters {
                 spawn();
             } else {
                 throw new ConfigException(
-                        "it was started by hand; restart it by hand, or run it under systemd as docs/install.md says");
+                        "it was started by hand; do this by hand too, or run it under systemd as docs/install.md says");
             }
         }
 

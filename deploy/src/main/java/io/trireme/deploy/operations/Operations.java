@@ -248,11 +248,16 @@ public final class Operations implements TaskSource {
                                 one.findTask()
                                         .filter(task -> task.runsAt(Task.Place.HOST, machine))
                                         .isPresent())
-                .map(
-                        one ->
-                                one.transitions()
-                                        .fail(machine + " cannot do this: " + printable(reason)))
+                .map(one -> one.transitions().fail(refusal(one.findTask().orElseThrow(), reason)))
                 .ifPresent(next -> update(before, next));
+    }
+
+    private static String refusal(Task task, String reason) {
+        String manualWay = task.arguments().get(Task.MANUAL_WAY);
+        return task.machine()
+                + " cannot do this: "
+                + printable(reason)
+                + (manualWay == null ? "" : "; " + manualWay);
     }
 
     private static String printable(String text) {

@@ -21,6 +21,9 @@ public record Task(
         SortedMap<String, String> arguments,
         boolean stopsServer,
         long timeoutSeconds) {
+    /** An optional argument at {@code HOST}: what to tell the operator if there is no runner. */
+    public static final String MANUAL_WAY = "manual-way";
+
     private static final long TIMEOUT_SECONDS = 300;
 
     /** The process that runs a task. */

@@ -165,6 +165,7 @@ public final class RotationPlans {
     }
 
     private static Task kubeconfig(String name) {
-        return Task.of(Task.Place.HOST, name, KUBECONFIG, Map.of());
+        return Task.of(
+                Task.Place.HOST, name, KUBECONFIG, Map.of(Task.MANUAL_WAY, ServerSteps.MANUAL_WAY));
     }
 }

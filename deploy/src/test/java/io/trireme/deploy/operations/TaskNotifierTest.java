@@ -41,7 +41,10 @@ final class TaskNotifierTest implements TaskNotifier.Nodes {
     }
 
     private void submit(String machine) throws Exception {
-        Task task = Restarts.ofAgent(machine);
+        submit(Restarts.ofAgent(machine));
+    }
+
+    private void submit(Task task) throws Exception {
         var plan =
                 new Plan(
                         "test", "test", List.of(Step.of("change", task).undoneBy(task)), List.of());
@@ -120,5 +123,16 @@ final class TaskNotifierTest implements TaskNotifier.Nodes {
         Progress progress = operations.find().orElseThrow().progress();
         assertEquals(Phase.UNDONE, progress.phase());
         assertEquals("change: server-1 cannot do this: no unit", progress.cause());
+    }
+
+    @Test
+    void refusalNamesTheManualWayOfTheTask() throws Exception {
+        submit(Task.of(Task.Place.HOST, "server-1", "any", Map.of(Task.MANUAL_WAY, "see a.md")));
+
+        operations.decline("server-1", "no unit");
+
+        assertEquals(
+                "change: server-1 cannot do this: no unit; see a.md",
+                operations.find().orElseThrow().progress().cause());
     }
 }

@@ -37,6 +37,15 @@ final class RotationPlansTest {
     }
 
     @Test
+    void firstStepNamesTheManualWayForAServerWithoutARunner() {
+        for (Plan plan : List.of(rotation, finish)) {
+            assertEquals(
+                    ServerSteps.MANUAL_WAY,
+                    plan.steps().getFirst().task().arguments().get(Task.MANUAL_WAY));
+        }
+    }
+
+    @Test
     void undoMovesTheNodesBackBeforeTheNewCaIsDistrusted() {
         assertEquals(
                 List.of(
