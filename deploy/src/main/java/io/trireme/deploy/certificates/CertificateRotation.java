@@ -89,6 +89,14 @@ public final class CertificateRotation implements AutoCloseable {
         loaded.stream().filter(one -> one.isOf(certificate)).forEach(one -> one.listen(listener));
     }
 
+    /**
+     * Whether {@code ca.crt} verifies the API's certificate, which an outside CA may have issued.
+     */
+    public boolean verifiesOwnApi() {
+        return loaded.stream()
+                .anyMatch(one -> one.isOf(config.apiCertificate()) && one.isSignedByCa());
+    }
+
     public LoadedKeys keys() {
         return keys;
     }

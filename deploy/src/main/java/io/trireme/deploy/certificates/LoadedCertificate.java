@@ -33,6 +33,7 @@ public final class LoadedCertificate {
     private final CertificateExpiry expiry;
     private final List<Listener> listeners = new ArrayList<>();
     private Credential inUse;
+    private volatile boolean signedByCa;
 
     /** The reason that was logged last, so that each is logged once. */
     private String rejection = "";
@@ -43,6 +44,7 @@ public final class LoadedCertificate {
 
         this.expiry = expiry;
         this.inUse = first;
+        this.signedByCa = first.isSignedByCa();
     }
 
     static LoadedCertificate read(ServerConfig.Shown files, CertificateExpiry expiry)
@@ -54,6 +56,11 @@ public final class LoadedCertificate {
 
     boolean isOf(Path certificate) {
         return files.certificate().equals(certificate);
+    }
+
+    /** Any thread may call it. */
+    boolean isSignedByCa() {
+        return signedByCa;
     }
 
     void listen(Listener listener) {
@@ -88,6 +95,7 @@ public final class LoadedCertificate {
             listener.use(next.chain(), next.key(), next.cas());
         }
         inUse = next;
+        signedByCa = next.isSignedByCa();
         publishExpiry();
         log.atInfo()
                 .addKeyValue("file", files.certificate())

@@ -153,6 +153,21 @@ public record CaFiles(Path pkiDir) {
         }
     }
 
+    /**
+     * Whether a server's certificates survive {@link #dropOld}. They do not if a rotation was
+     * abandoned after it had replaced a key.
+     */
+    public boolean hasReissued(ServerConfig config, Instant now) throws IOException {
+        for (var renewal : CertificateRenewal.of(config)) {
+            var ca = CertificateAuthority.open(renewal.ca().certificate(), renewal.ca().key(), now);
+            if (!CertificateCheck.isSignedBy(
+                    PemFiles.readCertificate(renewal.files().certificate()), ca.certificate())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** A digest of the public keys that sign, by which servers can be compared. */
     public String signersDigest(Instant now) throws IOException {
         var keys = new StringBuilder(PemFiles.publicKey(tokenKey()));

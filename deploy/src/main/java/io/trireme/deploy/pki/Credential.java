@@ -61,7 +61,8 @@ public record Credential(List<X509Certificate> chain, PrivateKey key, List<X509C
         }
     }
 
-    private boolean isSignedByCa() {
+    /** Whether the chain leads to one of the CAs. */
+    public boolean isSignedByCa() {
         return chain.stream()
                 .anyMatch(
                         link -> cas.stream().anyMatch(ca -> CertificateCheck.isSignedBy(link, ca)));

@@ -257,10 +257,15 @@ public final class CaRotation implements OperationKind, OperationLoops.Observer 
         };
     }
 
-    /** Serves the {@link ClusterTrust} to everyone. */
+    /**
+     * Serves the {@link ClusterTrust} to everyone, unless an agent that replaced its CAs with these
+     * could no longer verify this server.
+     */
     public PublicFiles beforeFiles(PublicFiles others) {
         return (method, path) ->
-                method.equals("GET") && path.equals(ClusterTrust.PATH)
+                method.equals("GET")
+                                && path.equals(ClusterTrust.PATH)
+                                && parts.certificates().verifiesOwnApi()
                         ? Optional.of(trustReply())
                         : others.find(method, path);
     }

@@ -134,6 +134,11 @@ final class ServerSteps {
             throw new TaskFailedException(
                     "the servers sign with different keys; run `trireme certificates rotate-ca --force` first");
         }
+        if (!files.hasReissued(config, clock.instant())) {
+            throw new TaskFailedException(
+                    config.name()
+                            + " still has certificates of the old CAs; run `trireme certificates rotate-ca --force` first");
+        }
         load();
     }
 

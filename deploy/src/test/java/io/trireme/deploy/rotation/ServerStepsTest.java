@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trireme.api.io.SslContexts;
 import io.trireme.api.pem.Pem;
 import io.trireme.apiserver.tokens.TokenKeys;
+import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.operations.Attempt;
 import io.trireme.deploy.operations.Task;
@@ -310,6 +311,43 @@ final class ServerStepsTest {
 
         check("a");
         assertFails("different keys", ServerSteps::check);
+    }
+
+    @Test
+    void finishIsRejectedIfARotationWasAbandonedBeforeItReissuedTheCertificates() throws Exception {
+        trustBoth();
+        on("a", ServerSteps::signNew);
+        for (String key : List.of("sa", "ca", "raft-ca", "etcd-ca", "front-proxy-ca")) {
+            Files.copy(
+                    pki("a").resolve(key + ".key"),
+                    pki("b").resolve(key + ".key"),
+                    StandardCopyOption.REPLACE_EXISTING);
+        }
+
+        check("a");
+        assertFails("b still has certificates of the old CAs", ServerSteps::check);
+
+        operation = "forced";
+        now = now.plusSeconds(1);
+        rotate();
+        check("b");
+    }
+
+    @Test
+    void caIsNotOfferedToAgentsIfAnOutsideCaHasIssuedTheApiCertificate() throws Exception {
+        rotate();
+        for (String suffix : List.of(".crt", ".key")) {
+            Files.copy(
+                    pki("b").resolve("b-etcd" + suffix),
+                    pki("b").resolve("b-apiserver" + suffix),
+                    StandardCopyOption.REPLACE_EXISTING);
+        }
+
+        try (var own = CertificateRotation.open(config("a"), () -> now);
+                var outside = CertificateRotation.open(config("b"), () -> now)) {
+            assertTrue(own.verifiesOwnApi());
+            assertFalse(outside.verifiesOwnApi());
+        }
     }
 
     @Test
