@@ -65,9 +65,7 @@ final class CaRotationChaosIT {
         namespace.createExample();
         namespace.run("holder", "node-1", "echo started; sleep 9999");
         namespace.awaitReady("holder");
-        var load = SteadyLoad.start(namespace, "node-1");
         List<String> containers = nodes.containers("node-1", namespace.name());
-        String oldToken = namespace.exec("holder", "cat", ACCOUNT + "token");
         String oldCa = namespace.exec("holder", "cat", ACCOUNT + "ca.crt");
         Kubectl oldAdmin =
                 Kubectl.of(Files.copy(cluster.kubeconfig(), directory.resolve("old")), directory);
@@ -79,6 +77,11 @@ final class CaRotationChaosIT {
         await().until(() -> readiness(cluster).equals("True Unknown"));
 
         abortAndExpectTheOldKeys(cluster, namespace, oldCa);
+        assertEquals(containers, nodes.containers("node-1", namespace.name()));
+        // Not earlier: the abort pauses the agent, which is also the node's DNS server.
+        var load = SteadyLoad.start(namespace, "node-1");
+        containers = nodes.containers("node-1", namespace.name());
+        String oldToken = namespace.exec("holder", "cat", ACCOUNT + "token");
         assertTrue(measure(cluster, "rotate").contains("  node-2"));
         await().until(() -> !namespace.exec("holder", "cat", ACCOUNT + "token").equals(oldToken));
         assertEquals(200, status(cluster, oldCa, oldToken));
@@ -123,8 +126,13 @@ final class CaRotationChaosIT {
     /** The abort comes when the servers sign with the new keys. */
     private static void abortAndExpectTheOldKeys(
             RunningCluster cluster, TestNamespace namespace, String oldCa) throws Exception {
-        cluster.pause("node-1-agent");
         try (var command = cluster.start("certificates rotate-ca --yes")) {
+            // Not earlier: the rotation does not wait for a node that has become NotReady.
+            assertTrue(
+                    command.awaitLine(line -> line.contains("] trust the old and the new"), LIMIT)
+                            .isPresent(),
+                    () -> command.lines().toString());
+            cluster.pause("node-1-agent");
             assertTrue(
                     command.awaitLine(line -> line.contains("waiting for node-1"), LIMIT)
                             .isPresent(),
