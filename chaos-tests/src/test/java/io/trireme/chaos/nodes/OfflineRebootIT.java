@@ -39,6 +39,7 @@ final class OfflineRebootIT {
     private TestNamespace namespace;
 
     @Test
+    @Tag("chaos")
     @ExtendWith(SharedNodes.class)
     void podsServiceAndDnsStartWithoutAServer(RealNodes shared, TestNamespace own)
             throws Exception {
