@@ -108,7 +108,7 @@ public final class Runner {
                     Offer offer = client.ask(host.name());
                     active = offer.active().isPresent();
                     if (offer.claim().isPresent()) {
-                        tasks.run(offer.claim().get());
+                        tasks.run(offer.claim().get(), () -> supervise(extensions));
                         busy = Deadline.in(BUSY_PERIOD);
                         active = true;
                     }

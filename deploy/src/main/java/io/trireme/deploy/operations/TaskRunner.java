@@ -20,18 +20,26 @@ public record TaskRunner(
     private static final Duration RETRY = Duration.ofSeconds(2);
     private static final Duration REPORT_RETRY = Duration.ofMillis(500);
 
+    /** Work that must not wait until the cluster has taken a result. */
+    public interface Supervision {
+        void run() throws InterruptedException;
+    }
+
     /** Runs the current task if it is for this place; returns whether it was. */
     public boolean runNext() throws IOException, InterruptedException {
         Optional<Claim> claim = source.claim(place, machine);
         if (claim.isPresent()) {
-            run(claim.get());
+            run(claim.get(), () -> {});
         }
         return claim.isPresent();
     }
 
-    public void run(Claim claim) throws IOException, InterruptedException {
+    /**
+     * @param supervision runs after each failure to report, which the task itself may have caused
+     */
+    public void run(Claim claim, Supervision supervision) throws IOException, InterruptedException {
         Report report = attempt(claim);
-        deliver(report, Duration.ofSeconds(claim.task().timeoutSeconds()));
+        deliver(report, Duration.ofSeconds(claim.task().timeoutSeconds()), supervision);
         if (report.result() == Result.RUNNING) {
             Thread.sleep(RETRY);
         }
@@ -70,7 +78,8 @@ public record TaskRunner(
     }
 
     /** A result that is lost would have the action run again. */
-    private void deliver(Report report, Duration limit) throws IOException, InterruptedException {
+    private void deliver(Report report, Duration limit, Supervision supervision)
+            throws IOException, InterruptedException {
         long start = System.nanoTime();
         while (true) {
             try {
@@ -81,6 +90,7 @@ public record TaskRunner(
                 if (System.nanoTime() - start > limit.toNanos()) {
                     throw e;
                 }
+                supervision.run();
                 Thread.sleep(REPORT_RETRY);
             }
         }
