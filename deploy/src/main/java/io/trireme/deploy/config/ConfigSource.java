@@ -48,6 +48,20 @@ public record ConfigSource(Path file, List<String> overrides) {
                 SettingsCopy.directory(pki.get(), name.get()));
     }
 
+    /**
+     * For a process that only has to reach the server, and may have to undo the cluster settings
+     * that are invalid. A server's name, addresses and directories are never among them.
+     *
+     * @throws ConfigException if the file is invalid by itself too
+     */
+    public ServerConfig loadForAccess() {
+        try {
+            return load().config();
+        } catch (ConfigException _) {
+            return load(ClusterSettings.NONE, file).config();
+        }
+    }
+
     /** Reads the configuration with other cluster settings, whose files are below a directory. */
     public Loaded load(ClusterSettings cluster, Path directory) {
         return load(Settings.load(file, overrides), cluster, directory);

@@ -2,6 +2,7 @@ package io.trireme.deploy.host;
 
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.install.InstalledServices;
 import io.trireme.deploy.install.Machine;
@@ -44,7 +45,7 @@ final class InstalledPlatform implements Platform {
         this.files = files;
         this.services = installed.services();
         this.agent = installed.findAgent(agentParser);
-        this.server = serverConfig().map(file -> ServerConfig.load(file, List.of()));
+        this.server = serverConfig().map(file -> new ConfigSource(file, List.of()).loadForAccess());
         if (server.isEmpty() && agent.isEmpty()) {
             throw new ConfigException("this machine has neither a server nor an agent");
         }

@@ -3,8 +3,8 @@ package io.trireme.deploy.host.upgrade;
 import io.trireme.client.http.HttpTransportConfig;
 import io.trireme.deploy.cluster.ClusterLayout;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.HostPort;
-import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.host.Host;
 import io.trireme.deploy.pki.ApiAccess;
 import io.trireme.deploy.pki.ClusterPki;
@@ -37,7 +37,7 @@ final class ClusterProbe implements Watchdog.Probe {
 
     /** The servers of a local cluster may listen in a network of their own. */
     private HttpTransportConfig findOwnServer() throws IOException {
-        var config = ServerConfig.load(host.serverConfig().orElseThrow(), List.of());
+        var config = new ConfigSource(host.serverConfig().orElseThrow(), List.of()).loadForAccess();
         HostPort api = config.ownApi();
         if (host.localCluster().isPresent()) {
             for (var server :
