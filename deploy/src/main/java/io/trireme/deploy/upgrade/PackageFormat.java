@@ -41,7 +41,7 @@ public enum PackageFormat {
             "gzip -dc \"$1\" | read_with tar -xOf - --wildcards --no-wildcards-match-slash \"*/lib/$2\"",
             """
             mkdir tree
-            tar -xf "$1" -C tree --no-same-owner --strip-components=1""");
+            tar -xf "$1" -C tree --no-same-owner --no-same-permissions --strip-components=1""");
 
     /** The whole stream is read, since the checksum is at its end. A missing file is no error. */
     private static final String PRELUDE =

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +36,18 @@ final class PackageInfoTest {
                 assertThrows(
                         ConfigException.class, () -> PackageInfo.verify(file, Optional.empty()));
         assertTrue(failure.getMessage().contains(message), failure::getMessage);
+    }
+
+    @Test
+    void onlyTheOwnerCanChangeAnUnpackedTarball() throws Exception {
+        Path file = create(PackageFormat.TARBALL, "chmod 777 root/opt/trireme/lib");
+
+        Path tree =
+                PackageFormat.TARBALL.unpack(file, Files.createDirectory(directory.resolve("out")));
+
+        assertEquals(
+                PosixFilePermissions.fromString("rwxr-xr-x"),
+                Files.getPosixFilePermissions(tree.resolve("lib")));
     }
 
     @ParameterizedTest
