@@ -27,6 +27,7 @@ import io.trireme.store.ratis.RatisStore;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,12 @@ final class OperationWiring {
         routes.add(upgrades.routes(operations));
         observers.add(upgrades.observer(operations, cluster));
         parts.monitor().extendDocuments(upgrades::describe);
-        parts.store().holdVersionWhile(() -> Upgrades.holdsVersion(findOperation()));
+        Path home = Path.of(System.getProperty("trireme.home", "."));
+        parts.store()
+                .holdVersionWhile(
+                        () ->
+                                Upgrades.holdsVersion(findOperation())
+                                        || Upgrades.isServerOnTrial(home));
         addons = addAddons();
     }
 

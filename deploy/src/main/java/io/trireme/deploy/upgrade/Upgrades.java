@@ -14,6 +14,7 @@ import io.trireme.store.Store;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +61,11 @@ public final class Upgrades {
     /** Adds to the cluster's status. */
     public void describe(ObjectNode cluster) {
         catchUp.warnings().forEach(cluster.withArrayProperty("warnings")::add);
+    }
+
+    /** Whether an installation's server starts from a build that is only being tried. */
+    public static boolean isServerOnTrial(Path home) {
+        return Files.isDirectory(home.resolve("builds/server"));
     }
 
     /**

@@ -20,6 +20,7 @@ import io.trireme.deploy.upgrade.PackageFormat;
 import io.trireme.deploy.upgrade.PackageInfo;
 import io.trireme.deploy.upgrade.TestPackages;
 import io.trireme.deploy.upgrade.UpgradeTasks;
+import io.trireme.deploy.upgrade.Upgrades;
 import io.trireme.node.linux.Commands;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -136,11 +137,13 @@ final class UpgradeExtensionTest {
                 List.of("two", "one", "one"),
                 List.of(launch("server"), launch("agent"), launch("status")));
         assertEquals("# mark\nserver of two\n", Files.readString(unit()));
+        assertTrue(Upgrades.isServerOnTrial(root.resolve("opt/trireme")));
 
         run(UpgradeTasks.AGENT, UpgradeTasks.CONFIRM, UpgradeTasks.INSTALL);
 
         assertEquals(List.of("two", "two"), running);
         assertEquals("two", launch("status"));
+        assertFalse(Upgrades.isServerOnTrial(root.resolve("opt/trireme")));
         assertEquals("one\n", new Commands().run(root + "/opt/trireme-one/trireme", "server"));
         assertFalse(Files.exists(root.resolve("package.tar.gz")));
     }
