@@ -39,7 +39,6 @@ final class OfflineRebootIT {
     private TestNamespace namespace;
 
     @Test
-    @Tag("chaos")
     @ExtendWith(SharedNodes.class)
     void podsServiceAndDnsStartWithoutAServer(RealNodes shared, TestNamespace own)
             throws Exception {

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** The saved state of one agent: the decision to start from it, and the threads that keep it. */
@@ -28,6 +29,9 @@ public final class OfflineStart implements AutoCloseable {
 
     /** The position of the start time in /proc/PID/stat, counted from after the command. */
     private static final int START_TIME_FIELD = 19;
+
+    /** The next attempt then begins beside the silent one, whose late response still counts. */
+    private static final Duration ATTEMPT_WAIT = Duration.ofSeconds(5);
 
     /**
      * @param serverWait how long a rebooted node looks for a server before it uses the saved state
@@ -131,16 +135,27 @@ public final class OfflineStart implements AutoCloseable {
      */
     private void awaitServer() throws InterruptedException {
         var patience = Deadline.in(settings.timing().serverWait());
+        var responded = new AtomicBoolean();
         boolean overdue = false;
-        while (!serverResponds()) {
-            if (overdue && !contact.isOffline()) {
-                log.atWarn()
-                        .addKeyValue("directory", settings.directory())
-                        .log("no API server since the reboot; starting from the saved state");
-                contact.goOffline();
+        try (var attempts = new Tasks()) {
+            while (true) {
+                var _ =
+                        attempts.start(
+                                        "server-probe",
+                                        () -> responded.compareAndSet(false, serverResponds()))
+                                .join(ATTEMPT_WAIT);
+                if (responded.get()) {
+                    return;
+                }
+                if (overdue && !contact.isOffline()) {
+                    log.atWarn()
+                            .addKeyValue("directory", settings.directory())
+                            .log("no API server since the reboot; starting from the saved state");
+                    contact.goOffline();
+                }
+                overdue = patience.passed();
+                Thread.sleep(settings.timing().probeInterval());
             }
-            overdue = patience.passed();
-            Thread.sleep(settings.timing().probeInterval());
         }
     }
 

@@ -53,6 +53,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -70,6 +71,7 @@ final class OfflineStartTest {
     private volatile int status = 200;
 
     private final AtomicBoolean nextProbeFails = new AtomicBoolean();
+    private final AtomicBoolean nextProbeHangs = new AtomicBoolean();
     private volatile List<Pod> running = List.of();
     private OfflineStart start;
     private SharedInformers informers;
@@ -210,6 +212,17 @@ final class OfflineStartTest {
 
         var list = client.resource(Service.class).list("", ListOptions.ALL);
         assertFalse(RestoredVersion.matches(list.resourceVersion()));
+    }
+
+    @Test
+    void attemptThatNeverEndsDoesNotHoldUpTheSavedState() throws Exception {
+        saveFirstBoot(SavedStateMode.NO_SECRETS);
+        nextProbeHangs.set(true);
+
+        rebootOffline(SavedStateMode.NO_SECRETS);
+
+        assertFalse(nextProbeHangs.get());
+        assertEquals(List.of("web"), podNames());
     }
 
     @Test
@@ -403,6 +416,9 @@ final class OfflineStartTest {
         @Override
         public ApiResponse call(ApiCall call) throws InterruptedException {
             boolean probe = call.pathAndQuery().equals("/api/v1/nodes/n1");
+            if (probe && nextProbeHangs.getAndSet(false)) {
+                new CountDownLatch(1).await();
+            }
             if (status == 0 || (probe && nextProbeFails.getAndSet(false))) {
                 throw ApiUnreachableException.withoutEffect("no route", null);
             }
