@@ -5,6 +5,9 @@ import io.trireme.chaos.machines.ExitHook;
 import io.trireme.chaos.machines.FileTree;
 import io.trireme.client.tls.TlsContexts;
 
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -309,7 +312,7 @@ public final class RunningCluster implements AutoCloseable {
 
     /** One server's own address, past the balancer. */
     public URI apiAddress(String server) throws IOException {
-        return address(server, "api-bind");
+        return address(server, "api");
     }
 
     /** The balancer and every server, as the administrator. */
@@ -323,10 +326,24 @@ public final class RunningCluster implements AutoCloseable {
 
     /** Where etcd's clients reach a server's store. */
     public URI etcdAddress(String server) throws IOException {
-        return address(server, "etcd-bind");
+        return address(server, "etcd");
     }
 
-    private URI address(String server, String setting) throws IOException {
+    /**
+     * With real nodes a server binds in the cluster's namespace. From here that address would lead
+     * to another machine, so this returns the relay's port on loopback.
+     */
+    private URI address(String server, String port) throws IOException {
+        JsonNode layout = JsonMapper.shared().readTree(folder().resolve("cluster.json"));
+        if (layout.path("runtime").asString("").equals("containerd")) {
+            return layout.required("servers")
+                    .valueStream()
+                    .filter(one -> one.required("name").asString().equals(server))
+                    .map(one -> URI.create("https://" + one.required(port).asString()))
+                    .findFirst()
+                    .orElseThrow(() -> new AssertionError("no server " + server));
+        }
+        String setting = port + "-bind";
         String start = setting + ": ";
         return Files.readString(folder().resolve(server).resolve("server.yaml"))
                 .lines()
