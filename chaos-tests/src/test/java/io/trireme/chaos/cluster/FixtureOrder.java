@@ -20,11 +20,27 @@ public final class FixtureOrder implements ClassOrderer {
 
     @Override
     public void orderClasses(ClassOrdererContext context) {
-        context.getClassDescriptors().sort(Comparator.comparingInt(FixtureOrder::fixtureOf));
+        context.getClassDescriptors()
+                .sort(
+                        Comparator.comparingInt(FixtureOrder::anyFixtureOf)
+                                .thenComparingInt(FixtureOrder::classFixtureOf));
     }
 
-    private static int fixtureOf(ClassDescriptor test) {
-        return test.findRepeatableAnnotations(ExtendWith.class).stream()
+    /** A single test that asks for a fixture also starts it. */
+    private static int anyFixtureOf(ClassDescriptor test) {
+        var ofMethods =
+                Stream.of(test.getTestClass().getDeclaredMethods())
+                        .flatMap(
+                                method -> Stream.of(method.getAnnotationsByType(ExtendWith.class)));
+        return Math.max(classFixtureOf(test), fixtureOf(ofMethods));
+    }
+
+    private static int classFixtureOf(ClassDescriptor test) {
+        return fixtureOf(test.findRepeatableAnnotations(ExtendWith.class).stream());
+    }
+
+    private static int fixtureOf(Stream<ExtendWith> extensions) {
+        return extensions
                 .flatMap(annotation -> Stream.of(annotation.value()))
                 .mapToInt(FIXTURES::indexOf)
                 .max()
