@@ -27,7 +27,6 @@ import io.trireme.store.ratis.RatisStore;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,12 +94,7 @@ final class OperationWiring {
         routes.add(upgrades.routes(operations));
         observers.add(upgrades.observer(operations, cluster));
         parts.monitor().extendDocuments(upgrades::describe);
-        Path home = Path.of(System.getProperty("trireme.home", "."));
-        parts.store()
-                .holdVersionWhile(
-                        () ->
-                                Upgrades.holdsVersion(findOperation())
-                                        || Upgrades.isServerOnTrial(home));
+        parts.store().holdVersionWhile(() -> Upgrades.holdsVersion(findOperation()));
         addons = addAddons();
     }
 

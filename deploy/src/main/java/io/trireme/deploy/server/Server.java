@@ -62,6 +62,7 @@ import io.trireme.deploy.status.StatusRoutes;
 import io.trireme.deploy.status.StoreReadiness;
 import io.trireme.deploy.status.VersionMetrics;
 import io.trireme.deploy.store.StoreSettings;
+import io.trireme.deploy.upgrade.Upgrades;
 import io.trireme.deploy.virtualip.ApiVirtualIp;
 import io.trireme.deploy.virtualip.PoolRoute;
 import io.trireme.store.ClusterVersion;
@@ -76,6 +77,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,6 +162,8 @@ public final class Server implements AutoCloseable {
         var schemas = SchemaCatalog.builtIn();
 
         var store = parts.add(RatisStore.open(StoreSettings.of(config), metrics));
+        Path home = Path.of(System.getProperty("trireme.home", "."));
+        store.reportTrialWhile(() -> Upgrades.isServerOnTrial(home));
         fault = store.fault();
         var settings = parts.add(SettingsWiring.open(loaded, store, clock));
         // Until the operations can say whether an upgrade is in progress.

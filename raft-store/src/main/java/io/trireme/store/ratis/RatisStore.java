@@ -440,6 +440,11 @@ public final class RatisStore implements Store {
         upgrade.holdWhile(condition);
     }
 
+    /** Keeps any leader from raising the cluster version while this member may be rolled back. */
+    public void reportTrialWhile(BooleanSupplier condition) {
+        member.versions().reportTrialWhile(condition);
+    }
+
     @Override
     public List<StoreActivity> activities() {
         return member.activities();

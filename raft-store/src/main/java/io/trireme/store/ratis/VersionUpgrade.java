@@ -90,7 +90,14 @@ final class VersionUpgrade {
         }
         try {
             List<Member> members = member.members().all();
-            List<String> old = askAll(members).olderThan(ClusterVersion.CURRENT);
+            VersionPlan plan = askAll(members);
+            if (!plan.onTrial().isEmpty()) {
+                return new VersionOutcome.Rejected(
+                        "these members run a build that is not installed: "
+                                + String.join(", ", plan.onTrial())
+                                + "; let `trireme upgrade apply` finish, or repeat it");
+            }
+            List<String> old = plan.olderThan(ClusterVersion.CURRENT);
             return old.isEmpty()
                     ? raise(members, ClusterVersion.CURRENT)
                     : new VersionOutcome.Rejected(

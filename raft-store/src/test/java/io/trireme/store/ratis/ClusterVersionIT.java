@@ -66,7 +66,11 @@ class ClusterVersionIT {
             awaitOutcome(group, "the version of member " + follower + " is unknown");
             assertEquals(INITIAL, leader.clusterVersion());
 
-            group.open(follower);
+            group.open(follower).reportTrialWhile(() -> true);
+
+            awaitOutcome(group, "a build that is not installed: " + follower);
+
+            group.store(follower).reportTrialWhile(() -> false);
             awaitOutcome(group, new VersionOutcome.Reached(CURRENT).toString());
             awaitCurrent(group);
             assertEquals("trireme-store 6", format(group, follower));

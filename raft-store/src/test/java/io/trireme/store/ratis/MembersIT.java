@@ -304,7 +304,9 @@ class MembersIT {
     /** A server that passes the leader's version check and never takes its copy. */
     private PeerServer reportVersion(String id, Consumer<Routes> others) throws IOException {
         var config = group.config(id);
-        var version = new MemberVersion(ClusterVersion.OLDEST, ClusterVersion.CURRENT, true, false);
+        var version =
+                new MemberVersion(
+                        ClusterVersion.OLDEST, ClusterVersion.CURRENT, true, false, false);
         return PeerServer.open(
                 config.peers().get(id),
                 PeerTls.read(config.tls()),

@@ -11,6 +11,7 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Reports this member's supported cluster versions, and asks other servers for theirs. */
@@ -20,6 +21,7 @@ public final class PeerVersions {
     private final Supplier<ClusterVersion> cluster;
     private final boolean founder;
     private final long startedNanos = System.nanoTime();
+    private volatile BooleanSupplier trial = () -> false;
 
     /**
      * @param founder see {@link MemberVersion#founder}
@@ -47,7 +49,17 @@ public final class PeerVersions {
         Duration uptime = Duration.ofNanos(System.nanoTime() - startedNanos);
         boolean settled =
                 config.upkeep().versionDelay().filter(d -> uptime.compareTo(d) >= 0).isPresent();
-        return new MemberVersion(ClusterVersion.OLDEST, ClusterVersion.CURRENT, settled, founder);
+        return new MemberVersion(
+                ClusterVersion.OLDEST,
+                ClusterVersion.CURRENT,
+                settled,
+                founder,
+                trial.getAsBoolean());
+    }
+
+    /** See {@link MemberVersion#trial}. */
+    public void reportTrialWhile(BooleanSupplier condition) {
+        trial = condition;
     }
 
     /** Asks once. The first release rejects the call and keeps the connection. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 
 /**
  * The decision to raise the cluster version; pure.
@@ -52,13 +53,23 @@ public record VersionPlan(SortedMap<String, MemberVersion> members) {
                 cluster.equals(ClusterVersion.INITIAL)
                         && members.values().stream().allMatch(MemberVersion::founder);
         return !cluster.isAtLeast(target())
+                && onTrial().isEmpty()
                 && (isNew || members.values().stream().allMatch(MemberVersion::settled));
     }
 
     /** The members that do not support a version. */
     public List<String> olderThan(ClusterVersion version) {
+        return names(member -> !member.newest().isAtLeast(version));
+    }
+
+    /** The members that may return to an older build, which could not open a newer version. */
+    public List<String> onTrial() {
+        return names(MemberVersion::trial);
+    }
+
+    private List<String> names(Predicate<MemberVersion> condition) {
         return members.entrySet().stream()
-                .filter(member -> !member.getValue().newest().isAtLeast(version))
+                .filter(member -> condition.test(member.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }

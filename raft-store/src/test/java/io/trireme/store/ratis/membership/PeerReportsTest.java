@@ -66,7 +66,8 @@ final class PeerReportsTest {
                                     return completedFuture(report);
                                 });
         var version =
-                new MemberVersion(ClusterVersion.OLDEST, ClusterVersion.REPORTS, false, false);
+                new MemberVersion(
+                        ClusterVersion.OLDEST, ClusterVersion.REPORTS, false, false, false);
         return upgraded ? routes.add(Calls.VERSION, _ -> completedFuture(version)) : routes;
     }
 

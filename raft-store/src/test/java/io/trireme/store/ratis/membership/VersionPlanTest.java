@@ -20,9 +20,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 class VersionPlanTest {
-    private static final MemberVersion STARTED = new MemberVersion(INITIAL, CURRENT, false, false);
-    private static final MemberVersion SETTLED = new MemberVersion(INITIAL, CURRENT, true, false);
-    private static final MemberVersion FOUNDER = new MemberVersion(INITIAL, CURRENT, false, true);
+    private static final MemberVersion STARTED =
+            new MemberVersion(INITIAL, CURRENT, false, false, false);
+    private static final MemberVersion SETTLED =
+            new MemberVersion(INITIAL, CURRENT, true, false, false);
+    private static final MemberVersion FOUNDER =
+            new MemberVersion(INITIAL, CURRENT, false, true, false);
 
     @Test
     void oneOldMemberHoldsTheVersion() {
@@ -39,6 +42,12 @@ class VersionPlanTest {
     }
 
     @Test
+    void aMemberOnTrialHoldsTheVersion() {
+        var trial = new MemberVersion(INITIAL, CURRENT, true, false, true);
+        assertFalse(plan(SETTLED, trial).isDue(INITIAL));
+    }
+
+    @Test
     void aNewClusterDoesNotWait() {
         assertTrue(plan(FOUNDER, FOUNDER).isDue(INITIAL));
     }
@@ -46,8 +55,8 @@ class VersionPlanTest {
     @Test
     void foundersWaitInALaterUpgrade() {
         var next = new ClusterVersion(CURRENT.value() + 1);
-        var upgraded = new MemberVersion(INITIAL, next, false, true);
-        var settled = new MemberVersion(INITIAL, next, true, true);
+        var upgraded = new MemberVersion(INITIAL, next, false, true, false);
+        var settled = new MemberVersion(INITIAL, next, true, true, false);
         assertFalse(plan(upgraded, upgraded).isDue(CURRENT));
         assertTrue(plan(settled, settled).isDue(CURRENT));
         assertFalse(plan(settled, settled).isDue(next));
@@ -66,7 +75,7 @@ class VersionPlanTest {
 
     @Test
     void aBuildFitsOnlyTheVersionsThatItSupports() {
-        var next = new MemberVersion(CURRENT, CURRENT, false, false);
+        var next = new MemberVersion(CURRENT, CURRENT, false, false, false);
         assertTrue(FIRST_RELEASE.findMismatch(CURRENT).orElseThrow().startsWith("too old"));
         assertTrue(next.findMismatch(INITIAL).orElseThrow().startsWith("too new"));
         assertEquals(Optional.empty(), STARTED.findMismatch(INITIAL));
