@@ -23,6 +23,9 @@ public interface OperationKind {
     default void prepare(Map<String, String> parameters, Plan plan)
             throws IOException, InterruptedException {}
 
+    /** Stores what must outlive an ended operation of any kind, before the next replaces it. */
+    default void recordEnd(Operation ended) {}
+
     /** The actions of its tasks at {@code CLUSTER} and {@code SERVER}, by name. */
     default Map<String, Action> actions() {
         return Map.of();

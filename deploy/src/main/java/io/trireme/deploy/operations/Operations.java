@@ -126,6 +126,7 @@ public final class Operations implements TaskSource {
         if (plan.steps().isEmpty() || !plan.digest().equals(submission.digest())) {
             throw new ConfigException("the cluster has changed since the plan was made; try again");
         }
+        before.operation().ifPresent(ended -> kinds.forEach(kind -> kind.recordEnd(ended)));
         kind(request).prepare(request.parameters(), plan);
         var header =
                 new Operation.Header(

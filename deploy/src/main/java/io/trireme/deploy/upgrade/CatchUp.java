@@ -66,28 +66,44 @@ record CatchUp(Store store, ObjectReader objects, Path data) implements Operatio
         return new UpgradePlan(upgrade, facts).ofWorker(worker);
     }
 
+    @Override
+    public void recordEnd(Operation ended) {
+        while (true) {
+            Optional<KeyValue> stored = find(Consistency.LINEARIZABLE);
+            if (replace(stored, decode(stored).after(ended))) {
+                return;
+            }
+        }
+    }
+
     /** Runs on the Raft leader. A write that loses against another leader's is made again later. */
     void observe(Operations operations, ClusterState cluster, Optional<Operation> last)
             throws IOException, InterruptedException {
         if (last.isEmpty() || last.get().active()) {
             return;
         }
-        Optional<KeyValue> stored = find();
+        Optional<KeyValue> stored = find(Consistency.SERIALIZABLE);
         Stragglers before = decode(stored);
         Stragglers next = before.after(last.get());
-        if (next.equals(before)) {
-            next = startNext(operations, cluster, before);
+        var _ =
+                replace(
+                        stored,
+                        next.equals(before) ? startNext(operations, cluster, before) : next);
+    }
+
+    /** Returns false if another server has written first. */
+    private boolean replace(Optional<KeyValue> stored, Stragglers next) {
+        if (next.equals(decode(stored))) {
+            return true;
         }
-        if (!next.equals(before)) {
-            Revision read = stored.map(KeyValue::modified).orElse(Revision.ZERO);
-            var put = new Put(KEY, Bytes.utf8(JsonMapper.shared().writeValueAsString(next)));
-            var _ =
-                    store.commitOverQuota(
-                            new Transaction(
-                                    List.of(new Compare.ModRevision(KEY, read)),
-                                    List.of(put),
-                                    List.of()));
-        }
+        Revision read = stored.map(KeyValue::modified).orElse(Revision.ZERO);
+        var put = new Put(KEY, Bytes.utf8(JsonMapper.shared().writeValueAsString(next)));
+        return store.commitOverQuota(
+                        new Transaction(
+                                List.of(new Compare.ModRevision(KEY, read)),
+                                List.of(put),
+                                List.of()))
+                .succeeded();
     }
 
     private Stragglers startNext(Operations operations, ClusterState cluster, Stragglers now)
@@ -154,13 +170,11 @@ record CatchUp(Store store, ObjectReader objects, Path data) implements Operatio
     }
 
     private Stragglers read() {
-        return decode(find());
+        return decode(find(Consistency.SERIALIZABLE));
     }
 
-    private Optional<KeyValue> find() {
-        var found =
-                (RangeOutcome.Found)
-                        store.range(RangeRequest.of(KEY).with(Consistency.SERIALIZABLE));
+    private Optional<KeyValue> find(Consistency consistency) {
+        var found = (RangeOutcome.Found) store.range(RangeRequest.of(KEY).with(consistency));
         return found.entries().stream().findFirst();
     }
 

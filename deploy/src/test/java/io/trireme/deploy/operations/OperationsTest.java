@@ -106,6 +106,40 @@ final class OperationsTest {
     }
 
     @Test
+    void kindsRecordAnEndedOperationBeforeTheNextReplacesIt() throws Exception {
+        var recorded = new ArrayList<String>();
+        var recorder =
+                new OperationKind() {
+                    @Override
+                    public String name() {
+                        return "recorder";
+                    }
+
+                    @Override
+                    public Plan plan(Map<String, String> parameters, ClusterState cluster) {
+                        return plan;
+                    }
+
+                    @Override
+                    public void recordEnd(Operation ended) {
+                        recorded.add(ended.header().id());
+                    }
+                };
+        submit("a");
+        operations.control(Control.ABANDON, "ann");
+
+        new Operations(
+                        store,
+                        "cluster",
+                        new FixedCluster(machines),
+                        List.of(OperationSimulation.fixed(plan), recorder),
+                        InstantSource.system())
+                .submit(new Submission("b", REQUEST, plan.digest()), "ann");
+
+        assertEquals(List.of("a"), recorded);
+    }
+
+    @Test
     void planThatWasNotSeenDoesNotStart() {
         assertRejected(
                 () -> operations.submit(new Submission("a", REQUEST, "other"), "ann"),

@@ -6,11 +6,13 @@ import io.trireme.deploy.operations.Operation;
 import io.trireme.deploy.operations.Plan;
 import io.trireme.deploy.operations.Progress;
 import io.trireme.deploy.operations.Progress.Phase;
+import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.Test;
 
 import tools.jackson.databind.json.JsonMapper;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +51,17 @@ final class StragglersTest {
         assertEquals(Optional.of(UpgradePlanTest.UPGRADE), missed.upgrade());
         assertEquals(WORKER, missed.after(ended(worker, Phase.FINISHED, WORKER, NOBODY)).waiting());
         assertEquals(NOBODY, missed.after(ended(worker, Phase.FINISHED, NOBODY, NOBODY)).waiting());
+    }
+
+    @Test
+    void workerIsRememberedWithoutTheLeadersLoop() {
+        try (var store = new InMemoryStore()) {
+            var catchUp = new CatchUp(store, null, Path.of("."));
+
+            catchUp.recordEnd(ended(cluster, Phase.FINISHED, WORKER, NOBODY));
+
+            assertEquals(Optional.of("a".repeat(64)), catchUp.findAwaitedPackage());
+        }
     }
 
     @Test
