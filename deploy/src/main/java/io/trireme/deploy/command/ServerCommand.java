@@ -6,6 +6,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.host.RunnerStarters;
+import io.trireme.deploy.host.ValidatingStarter;
 import io.trireme.deploy.memory.HeapWatch;
 import io.trireme.deploy.memory.IdleMemory;
 import io.trireme.deploy.pki.CertificateCheck;
@@ -137,7 +138,7 @@ public final class ServerCommand implements Callable<Integer> {
                             loaded,
                             InstantSource.system(),
                             new SecureRandom(),
-                            RunnerStarters.ofServer(file));
+                            new ValidatingStarter(loaded.source(), RunnerStarters.ofServer(file)));
         } catch (SettingsAdoptedException _) {
             open(load());
             return;

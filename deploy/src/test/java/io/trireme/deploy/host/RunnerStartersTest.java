@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.install.MachineFiles;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The start of a runner on a machine with systemd, below a temporary root. */
 final class RunnerStartersTest {
@@ -58,6 +61,23 @@ final class RunnerStartersTest {
 
         Files.createSymbolicLink(units.resolve(UNIT), Path.of("/dev/null"));
         assertDeclines(true, "is masked");
+    }
+
+    @Test
+    void invalidConfigurationIsNamedAndStartsNoRunner(@TempDir Path directory) throws IOException {
+        String valid =
+                "name: a\ncluster-id: test\ndata-dir: %1$s/data\npki-dir: %1$s\nmembers: {a: 'h:1'}\napi-bind: 'h:2'\n"
+                        .formatted(directory);
+        Path file = Files.writeString(directory.resolve("server.yaml"), valid);
+        var started = new ArrayList<String>();
+        var starter = new ValidatingStarter(new ConfigSource(file, List.of()), started::add);
+        starter.start("a");
+
+        Files.writeString(file, valid + "backup-retension: 3\n");
+
+        String message = assertThrows(ConfigException.class, () -> starter.start("a")).getMessage();
+        assertTrue(message.contains("backup-retension"), message);
+        assertEquals(List.of("a"), started);
     }
 
     @Test
