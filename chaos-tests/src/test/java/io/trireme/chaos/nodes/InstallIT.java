@@ -111,6 +111,19 @@ final class InstallIT {
 
     @Test
     @Order(2)
+    void repeatedInitDoesNotChangeAnAddon() throws Exception {
+        succeed(
+                FIRST,
+                "mkdir /tmp/other && sed s/first/second/ /tmp/first.yaml >/tmp/other/first.yaml");
+
+        String printed = succeed(FIRST, "trireme init --addon /tmp/other/first.yaml" + NO_EVICTION);
+
+        assertTrue(printed.contains("another version of the add-on first"), printed);
+        addonOfInitIsApplied();
+    }
+
+    @Test
+    @Order(2)
     void podOnAServersMachineServesAndItsLogsCanBeRead() throws Exception {
         succeed(
                 FIRST,

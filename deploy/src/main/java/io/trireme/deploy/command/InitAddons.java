@@ -50,6 +50,12 @@ final class InitAddons {
             for (Change change : changes.values()) {
                 try {
                     Change.Plan plan = OperationWatch.retry(() -> plan(client, change));
+                    if (plan.needed() && !plan.version().isEmpty()) {
+                        say.accept(
+                                "The cluster has another version of the add-on %s, and keeps it; `trireme addon add %s` shows what would change."
+                                        .formatted(change.name(), change.source()));
+                        continue;
+                    }
                     if (plan.needed()) {
                         var _ = AddonOptions.submit(client, change, plan);
                     }
