@@ -12,6 +12,7 @@ import io.trireme.node.agent.AgentConfig;
 
 import java.io.IOException;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,11 +70,14 @@ final class NodeRemoval implements AutoCloseable {
                                                         Map.of(
                                                                 "spec",
                                                                 Map.of("unschedulable", true)))));
-        waiter.until("the drain of node " + name + ", which stays cordoned", this::evictAll);
+        var pods = new ArrayList<Pod>();
+        String drain = "the drain of node " + name + ", which stays cordoned";
+        waiter.until(drain, () -> pods.addAll(podsToEvict()));
+        waiter.until(drain, () -> evict(pods));
     }
 
-    private void evictAll() throws IOException, InterruptedException {
-        List<String> waiting = new Drain(client.api(), name).evictAll();
+    private void evict(List<Pod> pods) throws IOException, InterruptedException {
+        List<String> waiting = new Drain(client.api(), name).evictRemaining(pods);
         if (!waiting.isEmpty()) {
             throw new Waiter.NotYetException(String.join("; ", waiting));
         }

@@ -37,17 +37,11 @@ public record Drain(ApiClient api, String node) {
     }
 
     /**
-     * Tries to evict each pod once. Returns a line for each that is left; none if it is drained.
+     * Tries once to evict those of some pods that are still there, and returns a line for each that
+     * is left. The replacement of a pod that tolerates the cordon may land on the same node, so
+     * evicting it too would never end.
      */
-    public List<String> evictAll() throws InterruptedException {
-        return evictEach(podsToEvict());
-    }
-
-    /**
-     * Like {@link #evictAll}, for those of some pods that are still there. The replacement of a pod
-     * that tolerates the cordon may land on the same node, so evicting it too would never end.
-     */
-    List<String> evictRemaining(List<Pod> first) throws InterruptedException {
+    public List<String> evictRemaining(List<Pod> first) throws InterruptedException {
         Set<String> uids = first.stream().map(Drain::uid).collect(Collectors.toSet());
         return evictEach(podsToEvict().stream().filter(pod -> uids.contains(uid(pod))).toList());
     }
