@@ -20,6 +20,7 @@ import io.trireme.store.Store;
 import io.trireme.store.Transaction;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.Optional;
 
@@ -72,12 +73,16 @@ record UpgradeRoutes(
         if (findUpgrade().isPresent()) {
             throw conflict("another upgrade is in progress");
         }
-        return new Uploaded(
-                packages.write(
-                        request.query().text("sha256"),
-                        number(request, "size"),
-                        number(request, "offset"),
-                        request.body()));
+        try {
+            return new Uploaded(
+                    packages.write(
+                            request.query().text("sha256"),
+                            number(request, "size"),
+                            number(request, "offset"),
+                            request.body()));
+        } catch (FileSystemException e) {
+            throw conflict(config.name() + " cannot keep the package beside its data-dir: " + e);
+        }
     }
 
     private static long number(ApiRequest request, String name) {
