@@ -1,6 +1,7 @@
 package io.trireme.node.kubelet.plugin;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.AbstractBlockingStub;
@@ -30,31 +31,37 @@ public record PluginSocket(Path path, EventLoopGroup eventLoops) {
     /** A call without a deadline. An interrupt cancels it. */
     public <S, T> T stream(Function<io.grpc.Channel, S> service, Function<S, T> method)
             throws InterruptedException {
-        ManagedChannel channel = connect();
-        try {
-            return method.apply(service.apply(channel));
+        try (var target = ShortAddress.of(path)) {
+            ManagedChannel channel = connect(target.address());
+            try {
+                return method.apply(service.apply(channel));
+            } finally {
+                channel.shutdownNow();
+            }
+        } catch (IOException e) {
+            throw new PluginException(
+                    Status.UNAVAILABLE.withDescription("cannot link to " + path).withCause(e));
         } catch (StatusRuntimeException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException("interrupted in a call to " + path);
             }
             throw new PluginException(e.getStatus());
-        } finally {
-            channel.shutdownNow();
         }
     }
 
     /** Whether a process listens. A plugin that was killed leaves its socket file behind. */
     public boolean isListening() {
-        try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+        try (var target = ShortAddress.of(path);
+                var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             channel.configureBlocking(false);
-            return channel.connect(UnixDomainSocketAddress.of(path));
+            return channel.connect(target.address());
         } catch (IOException _) {
             return false;
         }
     }
 
-    private ManagedChannel connect() {
-        return NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(path))
+    private ManagedChannel connect(UnixDomainSocketAddress address) {
+        return NettyChannelBuilder.forAddress(address)
                 .eventLoopGroup(eventLoops)
                 .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
                 // A Unix socket has no such option, and Netty warns when it is set.
