@@ -68,11 +68,12 @@ record PodUsage() implements Usage {
                 || (name.startsWith(REQUESTS) && isExtended(name.substring(REQUESTS.length())));
     }
 
-    /** A resource that a vendor names. */
+    /** A resource that a vendor names, or the implicit one of a DeviceClass. */
     private static boolean isExtended(String name) {
-        return name.indexOf('/') > 0
-                && !name.contains("kubernetes.io/")
-                && !name.startsWith(REQUESTS);
+        return name.startsWith("deviceclass.resource.kubernetes.io/")
+                || (name.indexOf('/') > 0
+                        && !name.contains("kubernetes.io/")
+                        && !name.startsWith(REQUESTS));
     }
 
     @Override

@@ -49,6 +49,20 @@ final class UsageTest {
     }
 
     @Test
+    void podCountsTheImplicitResourceOfADeviceClass() {
+        String name = "requests.deviceclass.resource.kubernetes.io/gpu";
+
+        assertTrue(usage("", "pods").counts(name));
+        assertEquals(
+                "count/pods=1 pods=1 " + name + "=2",
+                amounts(
+                        usage("", "pods"),
+                        """
+                        {"spec":{"containers":[{"name":"a","resources":
+                          {"requests":{"deviceclass.resource.kubernetes.io/gpu":"2"}}}]}}"""));
+    }
+
+    @Test
     void podThatHasEndedIsAnObjectOnly() {
         assertEquals(
                 "count/pods=1",
