@@ -95,6 +95,13 @@ public record ClaimRecord(
                 : driver.equals(other.driver) && !Collections.disjoint(exclusive, other.exclusive);
     }
 
+    /** Whether the other is a deleted claim of this name, which a driver may take for this one. */
+    boolean replaces(ClaimRecord other) {
+        return namespace.equals(other.namespace)
+                && name.equals(other.name)
+                && !uid.equals(other.uid);
+    }
+
     String describe() {
         return "DRA driver " + driver + ", ResourceClaim " + name;
     }

@@ -93,6 +93,13 @@ public final class PreparedClaims {
     private void reserve(String podUid, ClaimRecord claim) throws InterruptedException {
         reserving.lockInterruptibly();
         try {
+            for (ClaimRecord held : records.ofOthers(podUid)) {
+                if (claim.replaces(held)) {
+                    throw new DeviceException(
+                            "old ResourceClaim with same name %s and different UID %s still exists"
+                                    .formatted(held.name(), held.uid()));
+                }
+            }
             if (records.ofOthers(podUid).stream().anyMatch(claim::conflictsWith)) {
                 throw new DeviceException(
                         "another pod still holds an earlier allocation of the claim or its devices");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.trireme.node.cri.v1.Cri;
 import io.trireme.node.kubelet.deviceplugin.v1beta1.DevicePluginApi.Empty;
@@ -108,6 +109,19 @@ final class DraIT {
         assertEquals(List.of("prepare c"), driver.calls);
         node.devices.release(first);
         assertEquals(List.of("prepare c", "unprepare c"), driver.calls);
+    }
+
+    @Test
+    void recreatedClaimWaitsUntilTheOldOneIsUnprepared() throws Exception {
+        Pod first = prepared("first");
+        var claims = node.api.client.resource(ResourceClaim.class);
+        assertTrue(claims.delete(claims.require("ns", "c")));
+        node.api.server.add(TestDraDriver.claim("c", "gpu1", "next"));
+        Pod next = pod("next", "c");
+
+        assertTrue(node.prepare(next).contains("old ResourceClaim with same name c"));
+        node.devices.release(first);
+        assertEquals("", node.prepare(next));
     }
 
     @Test
