@@ -91,15 +91,16 @@ public final class LogReader implements AutoCloseable {
         }
     }
 
-    /** Writes the log as it is now. */
+    /** Writes the log as it is now. Lines that arrive meanwhile would exceed a tail. */
     public void copyTo(Output output) throws IOException {
         var channel = file.channel();
+        long size = channel.size();
         if (options.tailLines().isPresent()) {
             channel.position(
                     TailSearch.findStart(
-                            channel, options.tailLines().getAsLong(), options.streams()));
+                            channel, size, options.tailLines().getAsLong(), options.streams()));
         }
-        copyAvailable(output);
+        copyUpTo(size, output);
     }
 
     /**
@@ -148,12 +149,22 @@ public final class LogReader implements AutoCloseable {
 
     /** Stops at the present size, so that a container that logs fast cannot keep it going. */
     private boolean copyAvailable(Output output) throws IOException {
+        return copyUpTo(file.channel().size(), output);
+    }
+
+    private boolean copyUpTo(long end, Output output) throws IOException {
         var channel = file.channel();
         boolean copied = false;
-        long end = channel.size();
         while (!decoder.limitReached()
                 && channel.position() < end
-                && channel.read(buffer.clear()) > 0) {
+                && channel.read(
+                                buffer.clear()
+                                        .limit(
+                                                (int)
+                                                        Math.min(
+                                                                BUFFER_BYTES,
+                                                                end - channel.position())))
+                        > 0) {
             copied = true;
             byte[] decoded = decoder.decode(buffer.array(), buffer.position());
             if (decoded.length > 0) {

@@ -12,12 +12,13 @@ final class TailSearch {
     private TailSearch() {}
 
     /** The offset of a record, or the end of the last complete record if no line is wanted. */
-    static long findStart(FileChannel file, long lines, Set<LogStream> streams) throws IOException {
+    static long findStart(FileChannel file, long size, long lines, Set<LogStream> streams)
+            throws IOException {
         // Blocks overlap, so that a header that begins in one is whole in it.
         var block = ByteBuffer.allocate(1 + BLOCK_BYTES + RecordHeader.BYTES_MAX);
         long recordEnd = -1;
         long linesSeen = 0;
-        long start = file.size();
+        long start = size;
         while (start >= 0) {
             long blockStart = Math.max(0, start - BLOCK_BYTES);
             fill(block, file, blockStart);

@@ -57,6 +57,23 @@ final class LogReaderTest {
     }
 
     @Test
+    void tailLeavesOutLinesThatArriveWhileItIsRead() throws IOException {
+        String record = "2026-01-02T03:04:05Z stdout F line\n";
+        Path log = write(record.repeat(2000));
+        var output = new ByteArrayOutputStream();
+
+        try (var reader = LogReader.openNow(log, LogOptions.tail(1500))) {
+            reader.copyTo(
+                    bytes -> {
+                        output.write(bytes);
+                        Files.writeString(log, record, StandardOpenOption.APPEND);
+                    });
+        }
+
+        assertEquals(1500, output.toString(UTF_8).lines().count());
+    }
+
+    @Test
     void decodesBytesThatArriveOneByOne() {
         var decoder = new LogDecoder(ALL);
         var output = new ByteArrayOutputStream();
