@@ -50,7 +50,7 @@ public final class RemoteDiscovery implements AutoCloseable {
     private volatile List<ObjectNode> openApiV2 = List.of();
 
     // The thread's own.
-    private Map<String, Told> told = new TreeMap<>();
+    private final Map<String, Told> told = new TreeMap<>();
 
     /**
      * @param openApi where its OpenAPI document is; empty if it has none
@@ -124,19 +124,39 @@ public final class RemoteDiscovery implements AutoCloseable {
     private boolean round() throws InterruptedException {
         boolean allTold = true;
         var all = apis.all();
-        var next = new TreeMap<String, Told>();
+        told.keySet().retainAll(all.stream().map(RemoteApi::name).toList());
         // What is registered shows at once, what it serves when it has told.
         publish(all);
         for (var api : all) {
-            var before = Optional.ofNullable(told.get(api.name()));
-            var now = api.available() ? ask(api, before) : Optional.<Told>empty();
-            allTold &= now.isPresent() || !api.available();
-            now.or(() -> before.map(RemoteDiscovery::stale))
-                    .ifPresent(known -> next.put(api.name(), known));
+            allTold &= refreshResources(api) || !api.available();
+            publish(all);
         }
-        told = next;
+        // Last, because these are large, and clients use an API as soon as it is available.
+        for (var api : all) {
+            Told known = told.get(api.name());
+            if (known != null && known.fresh()) {
+                told.put(api.name(), withOpenApi(api, known));
+            }
+        }
         publish(all);
         return allTold;
+    }
+
+    private boolean refreshResources(RemoteApi api) throws InterruptedException {
+        var document = api.available() ? ask(api, api.root()) : Optional.<JsonNode>empty();
+        if (document.isEmpty()) {
+            told.computeIfPresent(api.name(), (_, before) -> stale(before));
+            return false;
+        }
+        var before = Optional.ofNullable(told.get(api.name()));
+        told.put(
+                api.name(),
+                new Told(
+                        MergedDiscovery.resources(document.get()),
+                        before.map(Told::openApi).orElse(""),
+                        before.flatMap(Told::openApiV2),
+                        true));
+        return true;
     }
 
     private static Told stale(Told before) {
@@ -179,16 +199,12 @@ public final class RemoteDiscovery implements AutoCloseable {
         }
     }
 
-    private Optional<Told> ask(RemoteApi api, Optional<Told> before) throws InterruptedException {
-        var document = ask(api, api.root());
-        if (document.isEmpty()) {
-            return Optional.empty();
-        }
+    private Told withOpenApi(RemoteApi api, Told known) throws InterruptedException {
         String url = openApi(api);
         // The address has a hash of what the API is.
-        var known = before.filter(one -> !url.isEmpty() && one.openApi().equals(url));
-        var part = known.isPresent() ? known.get().openApiV2() : openApiV2(api);
-        return Optional.of(new Told(MergedDiscovery.resources(document.get()), url, part, true));
+        return !url.isEmpty() && known.openApi().equals(url)
+                ? known
+                : new Told(known.resources(), url, openApiV2(api), true);
     }
 
     private Optional<ObjectNode> openApiV2(RemoteApi api) throws InterruptedException {

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,6 +32,9 @@ final class AggregatedDouble implements AutoCloseable {
 
     /** What it answers for its discovery. */
     volatile int discoveryStatus = 200;
+
+    /** OpenAPI requests wait while it is incomplete. */
+    volatile CompletableFuture<Boolean> openApiReady = CompletableFuture.completedFuture(true);
 
     private final HttpsServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -91,6 +95,9 @@ final class AggregatedDouble implements AutoCloseable {
                         .add("Location", "https://127.0.0.1:" + port() + "/things");
                 send(exchange, 302, "{}");
                 return;
+            }
+            if (target.startsWith("/openapi/")) {
+                var _ = openApiReady.join();
             }
             boolean discovery = target.equals("/apis/ext.example.com/v1");
             send(exchange, discovery ? discoveryStatus : 200, document(target));

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 
 /** An aggregated API server behind an APIService, over real TLS on loopback. */
 final class AggregationTest {
@@ -264,9 +265,13 @@ final class AggregationTest {
     }
 
     @Test
-    void openApiIsTheServersOwn() throws Exception {
+    void openApiIsTheServersOwnAndDoesNotHoldUpDiscovery() throws Exception {
+        remote.openApiReady = new CompletableFuture<>();
         register();
         await(() -> discovered().path("freshness").asString("").equals("Current"));
+        assertTrue(remote.asked.stream().noneMatch(one -> one.target().equals("/openapi/v2")));
+        remote.openApiReady.complete(true);
+        await(() -> registry.get("/openapi/v2").json().path("definitions").has("Thing"));
         String url = "/openapi/v3/apis/ext.example.com/v1?hash=AB";
         var index = registry.get("/openapi/v3").json().path("paths");
         assertEquals(
