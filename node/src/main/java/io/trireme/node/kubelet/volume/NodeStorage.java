@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** The services behind the storage volumes of all pods, and the choice of a volume's mounter. */
 final class NodeStorage implements AutoCloseable {
@@ -26,6 +27,7 @@ final class NodeStorage implements AutoCloseable {
     private final CsiPlugins plugins;
     private final CsiVolumes csiVolumes;
     private final Attachments attachments;
+    private final ReentrantLock reserving = new ReentrantLock();
 
     /**
      * @param driverRegistered must not block
@@ -92,6 +94,9 @@ final class NodeStorage implements AutoCloseable {
             throw new VolumeException("the volume's node affinity does not match this node");
         }
         PersistentVolumeSpec spec = bound.volume().getSpec();
+        if (spec.getAccessModes().contains("ReadWriteOncePod")) {
+            reserve(use, bound.volumeName());
+        }
         if (spec.getCsi() != null) {
             return new CsiMounter(use, CsiSource.of(bound), csiVolumes, attachments);
         } else if (spec.getLocal() != null) {
@@ -110,6 +115,21 @@ final class NodeStorage implements AutoCloseable {
             prepareHostPath(use.pod(), spec.getHostPath());
             return Path.of(HostPaths.absolute(spec.getHostPath()));
         };
+    }
+
+    /** A pod with {@code nodeName} has not passed the scheduler's check of this access mode. */
+    private void reserve(PodVolume use, String volume) throws InterruptedException {
+        reserving.lockInterruptibly();
+        try {
+            if (!use.directory().reserve(volume)) {
+                throw new VolumeException(
+                        "volume uses the ReadWriteOncePod access mode and is already in use by another pod");
+            }
+        } catch (IOException e) {
+            throw new VolumeException("cannot reserve the volume for this pod: " + e, e);
+        } finally {
+            reserving.unlock();
+        }
     }
 
     void release(String podUid) throws IOException, InterruptedException {

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 final class PodDirectory {
     private static final int MODE = 0750;
     private static final String SUB_PATHS = "volume-subpaths";
+    private static final String RESERVED = "reserved-volumes";
 
     private final Path podsDirectory;
     private final String uid;
@@ -69,6 +70,25 @@ final class PodDirectory {
             }
         }
         return current;
+    }
+
+    /**
+     * Reserves a PersistentVolume for this pod until its directory is removed, also across restarts
+     * of the agent. Returns false if another pod has it. Calls must not overlap.
+     */
+    boolean reserve(String volume) throws IOException {
+        Path own = podsDirectory.resolve(uid);
+        open(List.of()).close();
+        try (var pods = Files.list(podsDirectory)) {
+            if (pods.anyMatch(
+                    pod ->
+                            !pod.equals(own)
+                                    && Files.exists(pod.resolve(RESERVED).resolve(volume)))) {
+                return false;
+            }
+        }
+        open(List.of(RESERVED, volume)).close();
+        return true;
     }
 
     /** Opens a volume on disk. It appears with its final mode and group, or not at all. */

@@ -75,6 +75,21 @@ final class LocalVolumeScenarios implements AutoCloseable {
         assertEquals("kept", Files.readString(data.resolve("f")));
     }
 
+    public void readWriteOncePodVolumeHasOnePodAlsoAfterARestart() throws Exception {
+        bindLocal("pv", data, "`accessModes`:[`ReadWriteOncePod`],");
+        Pod first = pod("a", "pv", CONTAINER);
+        node.mount(first);
+        node.restartAgent();
+
+        node.requireFailure(pod("b", "pv", CONTAINER), "already in use by another pod");
+        node.mount(first);
+        node.volumes.tearDown("a");
+        node.mount(pod("c", "pv", CONTAINER));
+
+        node.volumes.tearDown("c");
+        assertEquals(List.of(), node.mounts());
+    }
+
     public void readOnlyClaimIsNeitherWritableNorGivenToTheFsGroup() throws Exception {
         bindLocal("pv", data, "");
         Pod pod = pod("a", "pv", CONTAINER + ",`securityContext`:{`fsGroup`:7}");
