@@ -79,26 +79,13 @@ public final class SettingsFollower implements AutoCloseable {
         Optional<ClusterSettings> settings =
                 find(Consistency.SERIALIZABLE).filter(one -> !one.entries().isEmpty());
         if (settings.isPresent()) {
-            ClusterSettings newest = findNewest().orElse(settings.get());
             // After a failure, the remedy could restart all servers at once.
             mayReopen = false;
-            own.keep(newest);
+            own.keep(settings.get());
             log.atInfo()
-                    .addKeyValue("keys", newest.entries().keySet())
+                    .addKeyValue("keys", settings.get().entries().keySet())
                     .log("cluster settings received; opening the server again");
             throw new SettingsAdoptedException();
-        }
-    }
-
-    /** A server that replays its log passes older settings. A restored one has no quorum yet. */
-    private Optional<ClusterSettings> findNewest() {
-        try {
-            return find(Consistency.LINEARIZABLE);
-        } catch (StoreException e) {
-            log.atInfo()
-                    .addKeyValue("reason", e.getMessage())
-                    .log("taking the cluster settings without a quorum");
-            return Optional.empty();
         }
     }
 
