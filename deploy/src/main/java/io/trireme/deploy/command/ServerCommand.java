@@ -138,7 +138,10 @@ public final class ServerCommand implements Callable<Integer> {
                             loaded,
                             InstantSource.system(),
                             new SecureRandom(),
-                            new ValidatingStarter(loaded.source(), RunnerStarters.ofServer(file)));
+                            new ValidatingStarter(
+                                    loaded.config().name(),
+                                    loaded.source(),
+                                    RunnerStarters.ofServer(file)));
         } catch (SettingsAdoptedException _) {
             open(load());
             return;

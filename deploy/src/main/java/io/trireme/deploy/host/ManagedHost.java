@@ -1,6 +1,8 @@
 package io.trireme.deploy.host;
 
 import io.trireme.api.io.Durable;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.install.Service;
 import io.trireme.deploy.operations.Action;
 import io.trireme.deploy.operations.Attempt;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -79,11 +82,25 @@ record ManagedHost(Platform platform, InstantSource clock) implements Host, Host
             throw new TaskFailedException(name() + " has no server");
         }
         if (platform.isRunning(Service.SERVER)) {
+            requireStartableServer();
             attempt.report("");
         }
         restartServerProcess();
         try (var wait = new HealthWait(platform, attempt, true)) {
             wait.awaitServer();
+        }
+    }
+
+    /** The file may have been edited since the server and this runner started. */
+    private void requireStartableServer() throws TaskFailedException {
+        try {
+            serverConfig()
+                    .ifPresent(
+                            file ->
+                                    ValidatingStarter.requireValid(
+                                            new ConfigSource(file, List.of())));
+        } catch (ConfigException e) {
+            throw new TaskFailedException(e.getMessage(), e);
         }
     }
 
@@ -123,6 +140,7 @@ record ManagedHost(Platform platform, InstantSource clock) implements Host, Host
         String before = last.startsWith(operation) ? last.substring(operation.length()) : bootId();
         if (bootId().equals(before) || bootId().isEmpty()) {
             platform.requireRebootable();
+            requireStartableServer();
             attempt.report("rebooting");
             Durable.write(record, operation + before);
             platform.reboot();

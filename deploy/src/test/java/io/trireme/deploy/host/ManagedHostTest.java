@@ -15,12 +15,14 @@ import io.trireme.deploy.operations.TaskSource;
 import io.trireme.deploy.restart.RestartKind;
 import io.trireme.deploy.status.StatusReader;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -40,6 +42,14 @@ final class ManagedHostTest implements Platform, TaskSource {
 
     @TempDir Path directory;
 
+    @BeforeEach
+    void configure() throws IOException {
+        Files.writeString(
+                serverConfig().orElseThrow(),
+                "{name: m, cluster-id: test, data-dir: %1$s/data, pki-dir: %1$s, members: {m: 'h:1'}, api-bind: 'h:2'}"
+                        .formatted(directory));
+    }
+
     private void run(String action, String operation) throws Exception {
         host.actions()
                 .get(action)
@@ -52,6 +62,16 @@ final class ManagedHostTest implements Platform, TaskSource {
 
         assertThrows(TaskFailedException.class, () -> run(Restarts.SERVER, "a"));
         assertEquals(List.of(), calls);
+    }
+
+    @Test
+    void serverIsNotStoppedIfItCouldNotStartAgain() throws IOException {
+        Files.writeString(serverConfig().orElseThrow(), "name: [");
+
+        assertThrows(TaskFailedException.class, () -> run(Restarts.SERVER, "a"));
+        assertThrows(TaskFailedException.class, () -> run(RestartKind.REBOOT, "a"));
+        assertEquals(List.of(), calls);
+        assertEquals(0, boot);
     }
 
     @Test
@@ -121,7 +141,7 @@ final class ManagedHostTest implements Platform, TaskSource {
 
     @Override
     public Optional<Path> serverConfig() {
-        return Optional.of(directory).filter(_ -> server);
+        return Optional.of(directory.resolve("server.yaml")).filter(_ -> server);
     }
 
     @Override

@@ -70,14 +70,15 @@ final class RunnerStartersTest {
                         .formatted(directory);
         Path file = Files.writeString(directory.resolve("server.yaml"), valid);
         var started = new ArrayList<String>();
-        var starter = new ValidatingStarter(new ConfigSource(file, List.of()), started::add);
+        var starter = new ValidatingStarter("a", new ConfigSource(file, List.of()), started::add);
         starter.start("a");
 
         Files.writeString(file, valid + "backup-retension: 3\n");
 
         String message = assertThrows(ConfigException.class, () -> starter.start("a")).getMessage();
         assertTrue(message.contains("backup-retension"), message);
-        assertEquals(List.of("a"), started);
+        starter.start("b");
+        assertEquals(List.of("a", "b"), started);
     }
 
     @Test
