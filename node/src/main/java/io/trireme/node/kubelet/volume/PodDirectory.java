@@ -78,7 +78,6 @@ final class PodDirectory {
      */
     boolean reserve(String volume) throws IOException {
         Path own = podsDirectory.resolve(uid);
-        open(List.of()).close();
         try (var pods = Files.list(podsDirectory)) {
             if (pods.anyMatch(
                     pod ->
