@@ -50,6 +50,9 @@ final class Follower {
     /** Lets changes gather, so that not every write wakes this thread. */
     private static final Duration GATHER = Duration.ofMillis(20);
 
+    /** Half a page of the watch. So many events at once mean that more are waiting. */
+    private static final int BACKLOG_EVENTS = 500;
+
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
     private static final int LEASES_MAX = 10_000;
 
@@ -202,8 +205,7 @@ final class Follower {
             fulls.sealSecrets();
         }
         add(changes, progress.value(), now);
-        if (!events.isEmpty()
-                && !store.status().revision().isAfter(new Revision(progress.value() + 64))) {
+        if (!events.isEmpty() && events.size() < BACKLOG_EVENTS) {
             Thread.sleep(GATHER);
         }
         return true;

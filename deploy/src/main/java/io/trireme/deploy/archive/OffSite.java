@@ -63,15 +63,18 @@ final class OffSite implements AutoCloseable {
                         file.name() + SealedFile.SUFFIX,
                         SealedFile.sizeBytes(file.sizeBytes()),
                         () -> SealedFile.seal(content.open(), file.name(), key));
-        catalog.updateAndGet(
-                known ->
-                        known.without(
-                                        old ->
-                                                old.name().equals(file.name())
-                                                        || (file.kind() == ArchiveFile.Kind.FULL
-                                                                && old.isSegment()
-                                                                && old.last() <= file.last()))
-                                .with(file));
+        catalog.updateAndGet(known -> known.without(old -> replaces(file, old)).with(file));
+    }
+
+    /**
+     * The revisions are compared first: formatting thousands of names would cost more than the
+     * upload.
+     */
+    private static boolean replaces(ArchiveFile file, ArchiveFile old) {
+        return (old.last() == file.last() && old.name().equals(file.name()))
+                || (file.kind() == ArchiveFile.Kind.FULL
+                        && old.isSegment()
+                        && old.last() <= file.last());
     }
 
     /** Deletes what is too old, and what a purge has replaced. The newest chain always stays. */
