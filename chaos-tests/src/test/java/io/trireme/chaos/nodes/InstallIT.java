@@ -100,6 +100,10 @@ final class InstallIT {
     @Test
     @Order(1)
     void addonOfInitIsApplied() throws Exception {
+        requireFirstAddon();
+    }
+
+    private static void requireFirstAddon() throws Exception {
         // Adding it again changes nothing, and waits for its health.
         String printed = succeed(FIRST, "trireme addon add /tmp/first.yaml");
 
@@ -119,7 +123,7 @@ final class InstallIT {
         String printed = succeed(FIRST, "trireme init --addon /tmp/other/first.yaml" + NO_EVICTION);
 
         assertTrue(printed.contains("another version of the add-on first"), printed);
-        addonOfInitIsApplied();
+        requireFirstAddon();
     }
 
     @Test
