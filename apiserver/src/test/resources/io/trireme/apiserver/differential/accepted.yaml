@@ -112,3 +112,9 @@ divergences:
   step: ^APPLY by \w+ \S+/pods/\w+/status
   lines: ^- (status 409|conflict with .*containerStatuses$)|^\+ (status 200|field|owner)
   response: FieldManagerConflict
+- reason: Kubernetes 1.34 returns and owns a ResourceSlice's missing devices as null. In 1.36 the field is omitted.
+  step: ^\w+ by \w+ \S+/resourceslices/
+  lines: ^- (field \.spec\.devices = null|owner \S+ \.f:spec\.f:devices)$
+- reason: In kubectl's last-applied annotation, Kubernetes records an annotation that was applied as null as an empty string.
+  step: ^\w*APPLY by kubectl \S+ \S*"annotations":\{[^}]*null
+  lines: ^. field \.metadata\.annotations\.kubectl\.kubernetes\.io/last-applied-configuration
