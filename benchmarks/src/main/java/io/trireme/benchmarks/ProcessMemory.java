@@ -3,6 +3,7 @@ package io.trireme.benchmarks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * What a process holds in memory.
@@ -23,6 +24,15 @@ public record ProcessMemory(double rssMiB, double pssMiB) {
             }
         }
         return new ProcessMemory(rss, pss);
+    }
+
+    /** The sum of the processes' resident memory. */
+    public static double residentMiB(List<ProcessHandle> processes) throws IOException {
+        double sum = 0;
+        for (ProcessHandle process : processes) {
+            sum += of(process.pid()).rssMiB();
+        }
+        return sum;
     }
 
     private static long kiB(String line) {

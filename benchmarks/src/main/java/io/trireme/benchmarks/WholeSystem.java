@@ -5,6 +5,7 @@ import io.trireme.benchmarks.load.Arguments;
 import io.trireme.benchmarks.load.BadArgumentException;
 import io.trireme.chaos.cluster.Manifests;
 import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.history.Workload;
 import io.trireme.client.ApiClient;
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
@@ -21,9 +22,9 @@ import java.util.concurrent.ExecutionException;
 /**
  * The goals of the whole system, measured on real processes: start, memory, what a killed leader
  * costs, how fast large and many workloads run, and how fast garbage is collected. Arguments:
- * {@code up}, {@code memory}, {@code loss}, {@code pods}, {@code deployments}, {@code job}, {@code
- * garbage}, each optionally with {@code =COUNT} (how often; of the last four, how many); none for
- * all.
+ * {@code up}, {@code memory}, {@code loss}, {@code crash}, {@code pods}, {@code deployments},
+ * {@code job}, {@code garbage}, each optionally with {@code =COUNT} (how often; of the last four,
+ * how many); none for all.
  */
 public final class WholeSystem {
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -34,7 +35,7 @@ public final class WholeSystem {
     private static final int PODS_PER_NODE = 500;
     private static final String IMAGE = "example.test/main:1";
     private static final List<String> PARTS =
-            List.of("up", "memory", "loss", "pods", "deployments", "job", "garbage");
+            List.of("up", "memory", "loss", "crash", "pods", "deployments", "job", "garbage");
 
     private final PrintStream out;
     private final List<Measurement> measurements = new ArrayList<>();
@@ -76,6 +77,7 @@ public final class WholeSystem {
             case "up" -> up(count == 0 ? 5 : count);
             case "memory" -> memory();
             case "loss" -> loss(count == 0 ? 5 : count);
+            case "crash" -> crash(count == 0 ? 3 : count);
             case "pods" -> pods(count == 0 ? 1_000 : count);
             case "deployments" -> deployments(count == 0 ? 100 : count);
             case "job" -> job(count == 0 ? 1_000 : count);
@@ -119,6 +121,30 @@ public final class WholeSystem {
         try (var cluster = RunningCluster.up(SERVERS, NODES)) {
             LeaderLoss.measure(cluster, kills, out).forEach(this::note);
         }
+    }
+
+    /** Kills all servers under load, and starts them at once, as a supervisor would. */
+    private void crash(int times) throws IOException, InterruptedException {
+        var seconds = new ArrayList<Double>();
+        try (var cluster = RunningCluster.up(SERVERS, NODES)) {
+            for (int i = 0; i < times; i++) {
+                try (var workload = Workload.start(cluster.endpoints(), "default", "crash-" + i)) {
+                    pause(IDLE);
+                    long fault = System.nanoTime();
+                    for (String server : cluster.servers()) {
+                        cluster.kill(server);
+                    }
+                    cluster.restart();
+                    long ready = System.nanoTime();
+                    while (workload.acknowledgedSince(ready) == 0
+                            && secondsSince(ready) < LIMIT.toSeconds()) {
+                        pause(POLL);
+                    }
+                    seconds.add(workload.longestWriteGap(fault).toNanos() / 1e9);
+                }
+            }
+        }
+        note(new Measurement("writes out after `kill -9` of all servers", "s", 15, seconds));
     }
 
     private void pods(int count) throws IOException, InterruptedException {

@@ -23,7 +23,10 @@ public final class Calls {
     public ClosedLoop.Call get(String path) {
         return (client, end) ->
                 connections.get(
-                        client, path, "application/json", status -> end.ended(status != OK));
+                        client,
+                        path,
+                        connections.protocol().mediaType(),
+                        status -> end.ended(status != OK));
     }
 
     /** Makes one ConfigMap of 256 bytes of data. */
@@ -36,7 +39,11 @@ public final class Calls {
                             + "\"},\"data\":{\"value\":\""
                             + value
                             + "\"}}";
-            connections.post(client, CONFIG_MAPS, body, status -> end.ended(status != CREATED));
+            connections.post(
+                    client,
+                    CONFIG_MAPS,
+                    Protocol.JSON.encode(body),
+                    status -> end.ended(status != CREATED));
         };
     }
 
@@ -50,7 +57,11 @@ public final class Calls {
                             + "\"},\"data\":{\"value\":\""
                             + value
                             + "\"}}";
-            connections.post(client, SECRETS, body, status -> end.ended(status != CREATED));
+            connections.post(
+                    client,
+                    SECRETS,
+                    Protocol.JSON.encode(body),
+                    status -> end.ended(status != CREATED));
         };
     }
 

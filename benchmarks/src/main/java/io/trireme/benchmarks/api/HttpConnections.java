@@ -3,6 +3,7 @@ package io.trireme.benchmarks.api;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -10,11 +11,12 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -37,13 +39,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
 /**
- * HTTP/1.1 connections over TLS as the administrator, spread evenly over API servers. Receivers run
- * on an event loop and must not block. Servers close idle connections, so open them for each load.
+ * Connections over TLS as the administrator, spread evenly over API servers. Receivers run on an
+ * event loop and must not block. Servers close idle connections, so open them for each load.
  */
 public final class HttpConnections implements AutoCloseable {
     private static final int EVENT_LOOPS = 2;
-    private static final int CHUNK_BYTES_MAX = 1 << 20;
-    private static final int HEADER_BYTES_MAX = 8_192;
+
     private static final long CLOSE_SECONDS_MAX = 5;
     private static final long CALL_SECONDS_MAX = 60;
 
@@ -53,6 +54,7 @@ public final class HttpConnections implements AutoCloseable {
     private final MultiThreadIoEventLoopGroup loops =
             new MultiThreadIoEventLoopGroup(EVENT_LOOPS, NioIoHandler.newFactory());
     private final List<URI> servers;
+    private final Protocol protocol;
     private final List<Channel> channels = new ArrayList<>();
 
     /**
@@ -79,8 +81,9 @@ public final class HttpConnections implements AutoCloseable {
         }
     }
 
-    private HttpConnections(List<URI> servers) {
+    private HttpConnections(List<URI> servers, Protocol protocol) {
         this.servers = servers;
+        this.protocol = protocol;
     }
 
     /** Connects to one server and completes the handshakes. */
@@ -90,20 +93,36 @@ public final class HttpConnections implements AutoCloseable {
     }
 
     /** Connects to the API servers in turn and completes the handshakes. */
-    public static HttpConnections open(MeasuredControlPlane controlPlane, int count)
+    public static HttpConnections open(
+            MeasuredControlPlane controlPlane, int count, Protocol protocol)
             throws IOException, InterruptedException {
-        return open(controlPlane.apiServers(), controlPlane.pki(), count);
+        return open(controlPlane.apiServers(), controlPlane.pki(), count, protocol);
     }
 
     static HttpConnections open(List<URI> servers, Path pki, int count)
+            throws IOException, InterruptedException {
+        return open(servers, pki, count, Protocol.JSON);
+    }
+
+    static HttpConnections open(List<URI> servers, Path pki, int count, Protocol protocol)
             throws IOException, InterruptedException {
         var files = ClusterPki.admin(pki);
         SslContext tls =
                 SslContextBuilder.forClient()
                         .trustManager(files.ca().toFile())
                         .keyManager(files.certificate().toFile(), files.key().toFile())
+                        .applicationProtocolConfig(
+                                new ApplicationProtocolConfig(
+                                        ApplicationProtocolConfig.Protocol.ALPN,
+                                        ApplicationProtocolConfig.SelectorFailureBehavior
+                                                .NO_ADVERTISE,
+                                        ApplicationProtocolConfig.SelectedListenerFailureBehavior
+                                                .ACCEPT,
+                                        protocol == Protocol.JSON
+                                                ? ApplicationProtocolNames.HTTP_1_1
+                                                : ApplicationProtocolNames.HTTP_2))
                         .build();
-        var connections = new HttpConnections(servers);
+        var connections = new HttpConnections(servers, protocol);
         try {
             while (connections.count() < count) {
                 connections.add(tls, Math.min(HANDSHAKES_MAX, count - connections.count()));
@@ -143,11 +162,9 @@ public final class HttpConnections implements AutoCloseable {
                         channel.pipeline()
                                 .addLast(tls)
                                 .addLast(
-                                        new HttpClientCodec(
-                                                HEADER_BYTES_MAX,
-                                                HEADER_BYTES_MAX,
-                                                CHUNK_BYTES_MAX))
-                                .addLast(new AnswerHandler());
+                                        protocol == Protocol.JSON
+                                                ? new Http1Exchanges()
+                                                : new Http2Exchanges());
                     }
                 };
         return new Bootstrap()
@@ -159,40 +176,47 @@ public final class HttpConnections implements AutoCloseable {
                 .channel();
     }
 
+    public Protocol protocol() {
+        return protocol;
+    }
+
     public int count() {
         return channels.size();
     }
 
     /** Sends a request without a body. */
     void get(int connection, String path, String accept, Receiver receiver) {
-        send(connection, HttpMethod.GET, path, accept, "", receiver);
+        send(connection, HttpMethod.GET, path, accept, new byte[0], receiver);
     }
 
-    /** Sends a request with a body of JSON. */
-    void post(int connection, String path, String body, Receiver receiver) {
-        send(connection, HttpMethod.POST, path, "application/json", body, receiver);
+    /** Sends a request with a body in the connections' protocol. */
+    void post(int connection, String path, byte[] body, Receiver receiver) {
+        send(connection, HttpMethod.POST, path, protocol.mediaType(), body, receiver);
     }
 
-    /** Sends a request with a body of JSON. */
-    void put(int connection, String path, String body, Receiver receiver) {
-        send(connection, HttpMethod.PUT, path, "application/json", body, receiver);
+    /** Sends a request with a body in the connections' protocol. */
+    void put(int connection, String path, byte[] body, Receiver receiver) {
+        send(connection, HttpMethod.PUT, path, protocol.mediaType(), body, receiver);
     }
 
-    /** Sends a request on the first connection and waits for the response. */
+    /** Sends a request in JSON on the first connection and waits for the response. */
     Response call(HttpMethod method, String path, String body) throws InterruptedException {
-        return call(0, method, path, body);
+        return call(0, method, path, Protocol.JSON, Protocol.JSON.encode(body));
     }
 
     /**
      * Creates an object and waits for the response.
      *
+     * @param body in the connections' protocol
      * @throws IllegalStateException unless it was created
      */
-    public void create(int connection, String path, String body) throws InterruptedException {
-        call(connection, HttpMethod.POST, path, body).require(HttpResponseStatus.CREATED.code());
+    public void create(int connection, String path, byte[] body) throws InterruptedException {
+        call(connection, HttpMethod.POST, path, protocol, body)
+                .require(HttpResponseStatus.CREATED.code());
     }
 
-    private Response call(int connection, HttpMethod method, String path, String body)
+    private Response call(
+            int connection, HttpMethod method, String path, Protocol form, byte[] body)
             throws InterruptedException {
         var response = new CompletableFuture<Response>();
         var text = new StringBuilder();
@@ -208,7 +232,7 @@ public final class HttpConnections implements AutoCloseable {
                         response.complete(new Response(status, text.toString()));
                     }
                 };
-        send(connection, method, path, "application/json", body, receiver);
+        send(connection, method, path, form.mediaType(), body, receiver);
         try {
             return response.get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
@@ -220,36 +244,28 @@ public final class HttpConnections implements AutoCloseable {
             int connection,
             HttpMethod method,
             String path,
-            String accept,
-            String body,
+            String mediaType,
+            byte[] body,
             Receiver receiver) {
-        Channel channel = channels.get(connection);
-        var answers = channel.pipeline().get(AnswerHandler.class);
-        if (answers == null) {
-            // The connection is closed. Not on this stack: the receiver may send again at once.
-            channel.eventLoop().execute(() -> receiver.ended(0));
-            return;
-        }
-        byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         var request =
                 new DefaultFullHttpRequest(
-                        HttpVersion.HTTP_1_1,
-                        method,
-                        path,
-                        channel.alloc().buffer(bytes.length).writeBytes(bytes));
+                        HttpVersion.HTTP_1_1, method, path, Unpooled.wrappedBuffer(body));
         request.headers()
                 .set(HttpHeaderNames.HOST, server(connection).getAuthority())
-                .set(HttpHeaderNames.ACCEPT, accept)
-                .set(HttpHeaderNames.CONTENT_LENGTH, bytes.length);
-        if (bytes.length > 0) {
-            request.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
+                .set(HttpHeaderNames.ACCEPT, mediaType)
+                .set(HttpHeaderNames.CONTENT_LENGTH, body.length);
+        if (body.length > 0) {
+            request.headers().set(HttpHeaderNames.CONTENT_TYPE, mediaType);
         }
-        answers.expect(receiver);
-        channel.writeAndFlush(request)
-                .addListener(
-                        sent -> {
-                            if (!sent.isSuccess()) {
-                                var _ = channel.close();
+        Channel channel = channels.get(connection);
+        // Never on this stack: the receiver of a failure may send again at once.
+        channel.eventLoop()
+                .execute(
+                        () -> {
+                            if (channel.isActive()) {
+                                channel.pipeline().get(Exchanges.class).send(request, receiver);
+                            } else {
+                                receiver.ended(0);
                             }
                         });
     }

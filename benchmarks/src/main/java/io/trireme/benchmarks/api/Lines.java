@@ -4,17 +4,18 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Splits a stream into lines, wherever its parts end. For one thread. */
-final class Lines {
+/** The events of a watch in JSON, one in each line. */
+final class Lines implements WatchEvents {
     private static final byte LINE_END = '\n';
 
     private final ByteBuf unfinished = Unpooled.buffer();
     private final ByteBuf last = Unpooled.buffer();
 
-    /** Passes on each line that this part completes. The consumer must read it at once. */
-    void split(ByteBuf part, Consumer<ByteBuf> consumer) {
+    @Override
+    public void split(ByteBuf part, Consumer<ByteBuf> consumer) {
         int from = part.readerIndex();
         int end = part.indexOf(from, part.writerIndex(), LINE_END);
         while (end >= 0) {
@@ -25,6 +26,11 @@ final class Lines {
             end = part.indexOf(from, part.writerIndex(), LINE_END);
         }
         unfinished.writeBytes(part, from, part.writerIndex() - from);
+    }
+
+    @Override
+    public Optional<String> findLastVersion() {
+        return new HttpConnections.Response(0, last()).findVersion();
     }
 
     /** The last whole line; empty if there was none. */

@@ -37,7 +37,8 @@ final class NewResources implements AutoCloseable {
         String group = "bench-" + number + ".example.test";
         long began = System.nanoTime();
         var created = new CompletableFuture<Integer>();
-        servers.getFirst().post(0, DEFINITIONS, definition(group), created::complete);
+        servers.getFirst()
+                .post(0, DEFINITIONS, Protocol.JSON.encode(definition(group)), created::complete);
         requireStatus(CREATED, created.join());
         var lists =
                 servers.stream()

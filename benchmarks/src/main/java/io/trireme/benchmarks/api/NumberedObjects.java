@@ -3,6 +3,8 @@ package io.trireme.benchmarks.api;
 import io.netty.handler.codec.http.HttpMethod;
 import io.trireme.benchmarks.load.ClosedLoop;
 
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -19,7 +21,7 @@ public final class NumberedObjects {
     private static final String POD =
             """
             {"apiVersion":"v1","kind":"Pod","metadata":{"name":"NAME","labels":{"app":"many",\
-            "part":"PART"},"annotations":{"example.test/filler":"FILLER"}},"spec":{\
+            "part":"one"},"annotations":{"example.test/filler":"FILLER"}},"spec":{\
             "schedulerName":"nobody","automountServiceAccountToken":false,"containers":[{\
             "name":"main","image":"example.test/main:1","ports":[{"containerPort":8080}],\
             "env":[{"name":"A","value":"1"},{"name":"B","value":"2"}],\
@@ -32,12 +34,17 @@ public final class NumberedObjects {
                     .replace("FILLER", "x".repeat(1_024));
 
     private final String path;
-    private final String template;
+    private final Map<Protocol, BodyTemplate> templates = new EnumMap<>(Protocol.class);
     private final AtomicInteger next = new AtomicInteger();
 
     private NumberedObjects(String namespace, String resource, String template) {
         this.path = NAMESPACES + "/" + namespace + "/" + resource;
-        this.template = template;
+        for (Protocol protocol : Protocol.values()) {
+            templates.put(
+                    protocol,
+                    new BodyTemplate(
+                            protocol, template.replace("NAME", PREFIX + BodyTemplate.NUMBER)));
+        }
     }
 
     /** Pods that no scheduler takes, of about 3 KiB each as they are stored. */
@@ -74,7 +81,7 @@ public final class NumberedObjects {
     }
 
     public String path(int number) {
-        return path + "/" + PREFIX + number;
+        return path + "/" + PREFIX + BodyTemplate.digits(number);
     }
 
     /** The number of creates that were sent. */
@@ -97,13 +104,13 @@ public final class NumberedObjects {
                 connections.post(
                         client,
                         path,
-                        body(next.getAndIncrement()),
+                        body(connections, next.getAndIncrement()),
                         status -> end.ended(status != CREATED));
     }
 
     /** As {@link #create}, but as a dry run, which stores nothing. */
     public ClosedLoop.Call dryRun(HttpConnections connections) {
-        String body = body(Integer.MAX_VALUE);
+        byte[] body = body(connections, Integer.MAX_VALUE);
         return (client, end) ->
                 connections.post(
                         client, path + "?dryRun=All", body, status -> end.ended(status != CREATED));
@@ -145,7 +152,7 @@ public final class NumberedObjects {
         connections.post(
                 connection,
                 path,
-                body(number),
+                body(connections, number),
                 status -> {
                     if (status != CREATED) {
                         failed.compareAndSet(0, status == 0 ? LOST : status);
@@ -154,8 +161,7 @@ public final class NumberedObjects {
                 });
     }
 
-    private String body(int number) {
-        return template.replace("NAME", PREFIX + number)
-                .replace("PART", Integer.toString(number % 10));
+    private byte[] body(HttpConnections connections, int number) {
+        return templates.get(connections.protocol()).with(number);
     }
 }

@@ -6,10 +6,12 @@ import io.trireme.benchmarks.load.LatencyHistogram;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /**
  * Many watchers of the same objects, which change one after the other at a steady rate. Each change
@@ -76,7 +78,7 @@ public final class WatchLoad {
                         .findVersion()
                         .orElseThrow();
         for (int i = 0; i < OBJECTS; i++) {
-            String body = body(name(i), System.nanoTime());
+            String body = body(name(i), BodyTemplate.digits(System.nanoTime()));
             var created =
                     writer.call(HttpMethod.POST, CONFIG_MAPS, body).require(CREATED, CONFLICT);
             if (created.status() == CONFLICT) {
@@ -99,6 +101,14 @@ public final class WatchLoad {
         var answered = new CountDownLatch((int) changes);
         var failed = new AtomicLong();
         var writes = new LatencyHistogram();
+        List<BodyTemplate> bodies =
+                IntStream.range(0, OBJECTS)
+                        .mapToObj(
+                                i ->
+                                        new BodyTemplate(
+                                                writer.protocol(),
+                                                body(name(i), BodyTemplate.NUMBER)))
+                        .toList();
         long began = System.nanoTime();
         for (int i = 0; i < changes; i++) {
             long due = began + i * TimeUnit.SECONDS.toNanos(1) / perSecond;
@@ -109,7 +119,7 @@ public final class WatchLoad {
             writer.put(
                     i % writer.count(),
                     CONFIG_MAPS + "/" + name(i),
-                    body(name(i), sent),
+                    bodies.get(i % OBJECTS).with(sent),
                     status -> {
                         writes.add(System.nanoTime() - sent);
                         if (status != OK) {
@@ -139,12 +149,12 @@ public final class WatchLoad {
         }
     }
 
-    private static String body(String name, long sentNanos) {
+    private static String body(String name, String sentNanos) {
         return "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\""
                 + name
                 + "\",\"labels\":{\"watched\":\"\"}},\"data\":{\"time\":\""
                 + SENT
-                + "%020d".formatted(sentNanos)
+                + sentNanos
                 + "\"}}";
     }
 
@@ -153,10 +163,10 @@ public final class WatchLoad {
      * would, and the delay counts.
      */
     private final class Watcher implements Receiver {
-        private static final int DIGITS = 20;
+        private static final int DIGITS = BodyTemplate.NUMBER.length();
 
         private final int connection;
-        private Lines lines = new Lines();
+        private WatchEvents stream;
         private String from;
 
         /** Where the time was in the last event, which is where it is in the next. */
@@ -168,14 +178,14 @@ public final class WatchLoad {
 
         void watchFrom(String version) {
             from = version;
-            lines = new Lines();
-            watchers.get(connection, WATCH + version, "application/json", this);
+            stream = watchers.protocol() == Protocol.JSON ? new Lines() : new Frames();
+            watchers.get(connection, WATCH + version, watchers.protocol().mediaType(), this);
         }
 
         @Override
         public void part(ByteBuf bytes) {
             long now = System.nanoTime();
-            lines.split(bytes, event -> take(event, now));
+            stream.split(bytes, event -> take(event, now));
         }
 
         private void take(ByteBuf event, long now) {
@@ -209,10 +219,7 @@ public final class WatchLoad {
             ended.incrementAndGet();
             if (status == OK) {
                 // A watch may end before its first event.
-                watchFrom(
-                        new HttpConnections.Response(status, lines.last())
-                                .findVersion()
-                                .orElse(from));
+                watchFrom(stream.findLastVersion().orElse(from));
             }
         }
     }

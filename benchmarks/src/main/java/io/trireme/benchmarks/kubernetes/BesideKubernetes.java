@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -24,14 +25,15 @@ public final class BesideKubernetes implements AutoCloseable {
                     Map.entry("programs", "target/kubernetes/bin"),
                     Map.entry("of", Arguments.all(Side.class)),
                     Map.entry("rows", Arguments.all(Row.class)),
-                    Map.entry("runs", "3"),
-                    Map.entry("starts", "3"),
-                    Map.entry("warmup", "2"),
-                    Map.entry("jit-warmup", "3"),
+                    Map.entry("runs", "1"),
+                    Map.entry("starts", "1"),
+                    Map.entry("warmup", "0"),
+                    Map.entry("jit-warmup", "0"),
+                    Map.entry("idle", "120"),
                     Map.entry("client-warmup", "2"),
                     Map.entry("minutes", "120"),
-                    Map.entry("seconds", "10"),
-                    Map.entry("creates", "3000"),
+                    Map.entry("seconds", "20"),
+                    Map.entry("creates", "0"),
                     Map.entry("listed", "5000"),
                     Map.entry("watchers", "500"),
                     Map.entry("nodes", "1000"),
@@ -46,6 +48,7 @@ public final class BesideKubernetes implements AutoCloseable {
     private final Path parent;
     private final Map<Side, Loads> running = new EnumMap<>(Side.class);
     private final Starts starts = new Starts();
+    private final IdleCost idleCost;
     private final Results cold = new Results();
     private final Results warm = new Results();
 
@@ -53,12 +56,16 @@ public final class BesideKubernetes implements AutoCloseable {
         this.sides = given.some("of", Side.class);
         this.rows = given.some("rows", Row.class);
         this.sizes = Sizes.of(given);
+        this.idleCost = new IdleCost(Duration.ofSeconds(given.countOrNone("idle")));
         this.timeLimit = Duration.ofMinutes(given.count("minutes"));
         this.programs = Path.of(given.values().get("programs")).toAbsolutePath();
         this.parent = given.folder().toAbsolutePath();
     }
 
-    /** Prints Markdown tables, and exits with 1 if a request failed or a warm goal is missed. */
+    /**
+     * Prints Markdown tables, and exits with 1 if a request failed or a goal is missed in the first
+     * round.
+     */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         var given = Arguments.parse(arguments, DEFAULTS);
         boolean passed;
@@ -68,7 +75,7 @@ public final class BesideKubernetes implements AutoCloseable {
                     given.count("starts"),
                     given.countOrNone("jit-warmup"),
                     given.countOrNone("warmup"),
-                    given.count("runs"));
+                    given.countOrNone("runs"));
             passed = comparison.passed();
         }
         System.exit(passed ? 0 : 1);
@@ -89,6 +96,9 @@ public final class BesideKubernetes implements AutoCloseable {
             warmUpClient(Sizes.clientWarmUp(clientWarmUpSeconds));
         }
         try {
+            for (Side side : sides) {
+                idleCost.measure(side, programs, parent);
+            }
             for (int round = 1; round <= coldRounds && hasTime(); round++) {
                 for (Side side : sides) {
                     startAndMeasure(side, "cold " + round);
@@ -97,19 +107,15 @@ public final class BesideKubernetes implements AutoCloseable {
                     }
                 }
             }
-            if (running.size() > 1) {
-                for (Side side : sides) {
-                    running.get(side).catchUpWith(running.get(side.other()));
-                }
-            }
+
             if (sides.contains(Side.TRIREME)) {
                 warmUpJit(jitRounds);
             }
             for (int round = 1; round <= warmUpRounds; round++) {
-                round(sides, "warm-up " + round, new Results());
+                round(sides, repeated(), "warm-up " + round, new Results());
             }
             for (int round = 1; round <= warmRounds; round++) {
-                round(sides, "warm " + round, warm);
+                round(sides, repeated(), "warm " + round, warm);
             }
         } finally {
             printTables();
@@ -120,7 +126,7 @@ public final class BesideKubernetes implements AutoCloseable {
     private void warmUpClient(Sizes small) throws IOException, InterruptedException {
         Side side = sides.iterator().next();
         running.put(side, Loads.open(side.start(programs, parent), small));
-        for (Row row : Row.inMeasuringOrder(rows)) {
+        for (Row row : rows) {
             measure(row, side, "client warm-up", new Results());
         }
         running.remove(side).close();
@@ -134,7 +140,7 @@ public final class BesideKubernetes implements AutoCloseable {
                 double rate = running.get(Side.TRIREME).dryRunPodCreates();
                 print(label, Side.TRIREME, "dry-run pod creates: " + Markdown.number(rate) + "/s");
             }
-            for (Row row : Row.inMeasuringOrder(rows)) {
+            for (Row row : rows) {
                 if (!row.addsObjects() && hasTime()) {
                     measure(row, Side.TRIREME, label, new Results());
                 }
@@ -156,19 +162,23 @@ public final class BesideKubernetes implements AutoCloseable {
                     side,
                     "first 10 s: " + Markdown.number(first) + " ConfigMap creates a second");
         } catch (IllegalStateException e) {
-            cold.fail(Row.CONFIGMAP, side);
+            cold.fail(Row.CONFIGMAP_PROTOBUF, side);
             print(label, side, "first 10 s: FAILED: " + e);
         }
         // A negative duration does not sleep.
         Thread.sleep(COLD_AGE.minus(since(launched)));
         print(label, side, "the rows begin " + since(launched).toSeconds() + " s after the start");
-        round(Set.of(side), label, cold);
+        round(Set.of(side), List.copyOf(rows), label, cold);
+    }
+
+    private List<Row> repeated() {
+        return rows.stream().filter(row -> !row.isMeasuredOnce()).toList();
     }
 
     /** Measures each row on these sides in turn, until the time is up. */
-    private void round(Set<Side> measured, String label, Results results)
+    private void round(Set<Side> measured, List<Row> order, String label, Results results)
             throws InterruptedException {
-        for (Row row : Row.inMeasuringOrder(rows)) {
+        for (Row row : order) {
             if (!hasTime()) {
                 return;
             }
@@ -213,12 +223,13 @@ public final class BesideKubernetes implements AutoCloseable {
         System.out.println("\nFrom 30 s after the start:\n\n" + cold.table(rows, sizes));
         System.out.println("\nWarm:\n\n" + warm.table(rows, sizes));
         System.out.println("\n" + starts.table(warm));
+        System.out.println("\n" + idleCost.table());
     }
 
     private boolean passed() {
         return !cold.hasFailures()
                 && !warm.hasFailures()
-                && (sides.size() == 1 || warm.meetsGoals(rows));
+                && (sides.size() == 1 || cold.meetsGoals(rows));
     }
 
     private boolean hasTime() {

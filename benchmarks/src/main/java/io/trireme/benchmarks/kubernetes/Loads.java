@@ -5,6 +5,7 @@ import io.trireme.benchmarks.api.Calls;
 import io.trireme.benchmarks.api.HttpConnections;
 import io.trireme.benchmarks.api.ListTimes;
 import io.trireme.benchmarks.api.NumberedObjects;
+import io.trireme.benchmarks.api.Protocol;
 import io.trireme.benchmarks.api.WatchLoad;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 import io.trireme.benchmarks.etcd.StoreClient;
@@ -29,7 +30,7 @@ import java.util.concurrent.atomic.LongAdder;
  */
 final class Loads implements AutoCloseable {
     private static final int CLIENTS = 64;
-    private static final int LISTS_PER_SERVER = 2;
+    private static final int PODS_PER_NODE_MAX = 100;
     private static final int CHANGES_PER_SECOND = 100;
     private static final Duration LEAD = Duration.ofMillis(500);
     private static final String CREATED = "created";
@@ -43,6 +44,7 @@ final class Loads implements AutoCloseable {
     private final NumberedObjects pods = NumberedObjects.pods(CREATED);
     private final NumberedObjects listed = NumberedObjects.pods(LISTED);
     private boolean hasNodes;
+    private int bound;
 
     private Loads(MeasuredControlPlane controlPlane, Sizes sizes) throws IOException {
         this.controlPlane = controlPlane;
@@ -54,7 +56,7 @@ final class Loads implements AutoCloseable {
     /** Creates the namespaces. Closes the control plane if that fails. */
     static Loads open(MeasuredControlPlane controlPlane, Sizes sizes)
             throws IOException, InterruptedException {
-        try (var connection = HttpConnections.open(controlPlane, 1)) {
+        try (var connection = HttpConnections.open(controlPlane, 1, Protocol.JSON)) {
             for (String namespace : List.of("default", CREATED, LISTED)) {
                 NumberedObjects.createNamespace(connection, namespace);
             }
@@ -71,7 +73,7 @@ final class Loads implements AutoCloseable {
 
     /** Creates ConfigMaps for a time, and returns how many a second. */
     double createConfigMapsFor(Duration length) throws IOException, InterruptedException {
-        try (var connections = HttpConnections.open(controlPlane, CLIENTS)) {
+        try (var connections = connect(Protocol.PROTOBUF)) {
             return closedLoop(CLIENTS, Duration.ZERO, length, configMaps.create(connections))
                     .value();
         }
@@ -79,39 +81,47 @@ final class Loads implements AutoCloseable {
 
     /** Runs the code of a create without adding objects, and returns the creates a second. */
     double dryRunPodCreates() throws IOException, InterruptedException {
-        try (var connections = HttpConnections.open(controlPlane, CLIENTS)) {
+        try (var connections = connect(Protocol.PROTOBUF)) {
             return closedLoop(CLIENTS, Duration.ZERO, sizes.length(), pods.dryRun(connections))
                     .value();
         }
     }
 
-    /** Creates the ConfigMaps that the other side has more of. */
-    void catchUpWith(Loads other) throws IOException, InterruptedException {
-        try (var connections = HttpConnections.open(controlPlane, CLIENTS)) {
-            configMaps.growTo(connections, other.configMaps.count());
-        }
+    private HttpConnections connect(Protocol protocol) throws IOException, InterruptedException {
+        return HttpConnections.open(controlPlane, CLIENTS, protocol);
     }
 
     Sample measure(Row row, Meter meter)
             throws IOException, InterruptedException, ExecutionException {
         return switch (row) {
-            case CONFIGMAP -> create(configMaps, meter);
-            case POD -> create(pods, meter);
-            case GET -> get(meter);
-            case LIST -> list(meter);
-            case WATCH -> watch(meter);
+            case CONFIGMAP, CONFIGMAP_PROTOBUF -> create(configMaps, row.protocol(), meter);
+            case POD, POD_PROTOBUF -> create(pods, row.protocol(), meter);
+            case GET, GET_PROTOBUF -> get(row.protocol(), meter);
+            case LIST, LIST_PROTOBUF -> list(row.protocol(), meter);
+            case WATCH, WATCH_PROTOBUF -> watch(row.protocol(), meter);
+            case NODES -> meter.measure(this::createNodes);
             case SCHEDULE -> schedule(meter);
+            case DROPPED_EVENTS -> droppedEvents();
             case PUT_1 -> closedLoop(1, store.puts(), meter);
             case PUT_64 -> closedLoop(CLIENTS, store.puts(), meter);
             case PUT_1000 -> closedLoop(1_000, store.puts(), meter);
             case RANGE -> closedLoop(1_000, store.ranges(), meter);
-            case MEMORY -> memory();
+            case MEMORY ->
+                    new Sample(
+                            ProcessMemory.residentMiB(controlPlane.processes()), Optional.empty());
+            case OBJECTS ->
+                    new Sample(
+                            configMaps.count() + pods.count() + listed.count() + bound,
+                            Optional.empty());
         };
     }
 
-    private Sample create(NumberedObjects objects, Meter meter)
+    private Sample create(NumberedObjects objects, Protocol protocol, Meter meter)
             throws IOException, InterruptedException, ExecutionException {
-        try (var connections = HttpConnections.open(controlPlane, CLIENTS)) {
+        try (var connections = connect(protocol)) {
+            if (sizes.creates() == 0) {
+                return closedLoop(CLIENTS, objects.create(connections), meter);
+            }
             return meter.measure(
                     () -> {
                         long start = System.nanoTime();
@@ -123,44 +133,51 @@ final class Loads implements AutoCloseable {
         }
     }
 
-    private Sample get(Meter meter) throws IOException, InterruptedException, ExecutionException {
-        try (var connections = HttpConnections.open(controlPlane, CLIENTS)) {
+    private Sample get(Protocol protocol, Meter meter)
+            throws IOException, InterruptedException, ExecutionException {
+        try (var connections = connect(protocol)) {
             listed.growTo(connections, 1);
             return closedLoop(CLIENTS, new Calls(connections).get(listed.path(0)), meter);
         }
     }
 
-    private Sample list(Meter meter) throws IOException, InterruptedException, ExecutionException {
-        try (var connections = HttpConnections.open(controlPlane, CLIENTS)) {
+    private Sample list(Protocol protocol, Meter meter)
+            throws IOException, InterruptedException, ExecutionException {
+        try (var connections = connect(protocol)) {
             int last = sizes.listed() - 1;
             // The last pod is created alone, so that it has the highest resourceVersion.
             listed.growTo(connections, last);
             listed.growTo(connections, sizes.listed());
             // With a resourceVersion kube-apiserver uses its watch cache, whatever etcd it has.
             String path = listed.path() + "?resourceVersion=" + listed.version(connections, last);
-            int count = LISTS_PER_SERVER * controlPlane.apiServers().size();
+            int servers = controlPlane.apiServers().size();
             return meter.measure(
                     () -> {
                         var lists = new ArrayList<ListTimes>();
-                        for (int connection = 0; connection < count; connection++) {
+                        long end = System.nanoTime() + sizes.length().toNanos();
+                        while (System.nanoTime() - end < 0) {
                             lists.add(
                                     ListTimes.take(
-                                            connections, connection, path, "application/json"));
+                                            connections,
+                                            lists.size() % servers,
+                                            path,
+                                            protocol.mediaType()));
                         }
-                        return new Work(Medians.of(lists, ListTimes::allMillis), count);
+                        return new Work(Medians.of(lists, ListTimes::allMillis), lists.size());
                     });
         }
     }
 
-    private Sample watch(Meter meter) throws IOException, InterruptedException, ExecutionException {
+    private Sample watch(Protocol protocol, Meter meter)
+            throws IOException, InterruptedException, ExecutionException {
         String version;
-        try (var writer = HttpConnections.open(controlPlane, 1)) {
+        try (var writer = HttpConnections.open(controlPlane, 1, protocol)) {
             version = WatchLoad.writeObjects(writer);
         }
-        try (var watchers = HttpConnections.open(controlPlane, sizes.watchers())) {
+        try (var watchers = HttpConnections.open(controlPlane, sizes.watchers(), protocol)) {
             var load = new WatchLoad(watchers);
             load.open(version);
-            try (var writers = HttpConnections.open(controlPlane, CLIENTS)) {
+            try (var writers = connect(protocol)) {
                 return meter.measure(
                         () -> {
                             var result = load.run(writers, CHANGES_PER_SECOND, sizes.length());
@@ -170,25 +187,46 @@ final class Loads implements AutoCloseable {
         }
     }
 
+    private Work createNodes() throws IOException, InterruptedException, ExecutionException {
+        hasNodes = true;
+        return new Work(sizes.nodes() * 1e9 / scheduling.createNodes().toNanos(), sizes.nodes());
+    }
+
+    /** Batches of pods, each after the last is bound, until they have taken the row's time. */
     private Sample schedule(Meter meter)
             throws IOException, InterruptedException, ExecutionException {
         if (!hasNodes) {
+            createNodes();
+        }
+        if (bound == 0) {
             scheduling.prepare();
-            hasNodes = true;
         }
         return meter.measure(
                 () -> {
-                    var round = scheduling.schedule(PodWorkload.PLAIN, sizes.scheduled());
-                    return new Work(round.bound().toNanos() / 1e9, sizes.scheduled());
+                    int count = 0;
+                    Duration taken = Duration.ZERO;
+                    while (taken.compareTo(sizes.length()) < 0
+                            && bound + sizes.scheduled() <= PODS_PER_NODE_MAX * sizes.nodes()) {
+                        taken =
+                                taken.plus(
+                                        scheduling
+                                                .schedule(PodWorkload.PLAIN, sizes.scheduled())
+                                                .bound());
+                        count += sizes.scheduled();
+                        bound += sizes.scheduled();
+                    }
+                    if (count == 0) {
+                        throw new IllegalStateException("the nodes are full; raise nodes=");
+                    }
+                    return new Work(count * 1e9 / taken.toNanos(), count);
                 });
     }
 
-    private Sample memory() throws IOException {
-        double mebibytes = 0;
-        for (ProcessHandle process : controlPlane.processes()) {
-            mebibytes += ProcessMemory.of(process.pid()).rssMiB();
+    private Sample droppedEvents() throws InterruptedException {
+        if (bound == 0) {
+            throw new IllegalStateException("it needs the row schedule");
         }
-        return new Sample(mebibytes, Optional.empty());
+        return new Sample(100.0 * (bound - scheduling.scheduledEvents()) / bound, Optional.empty());
     }
 
     private Sample closedLoop(int clients, ClosedLoop.Call call, Meter meter)

@@ -49,7 +49,7 @@ final class Results {
     private OptionalDouble findRatio(Row row) {
         var trireme = findMedian(row, Side.TRIREME);
         var kubernetes = findMedian(row, Side.KUBERNETES);
-        return trireme.isPresent() && kubernetes.isPresent()
+        return row.goal.isPresent() && trireme.isPresent() && kubernetes.isPresent()
                 ? OptionalDouble.of(row.ratio(trireme.getAsDouble(), kubernetes.getAsDouble()))
                 : OptionalDouble.empty();
     }
@@ -60,7 +60,9 @@ final class Results {
 
     /** Whether both sides were measured in each of these rows, and its goal is met. */
     boolean meetsGoals(Set<Row> rows) {
-        return rows.stream().allMatch(row -> findRatio(row).stream().anyMatch(row::isMetBy));
+        return rows.stream()
+                .filter(row -> row.goal.isPresent())
+                .allMatch(row -> findRatio(row).stream().anyMatch(row::isMetBy));
     }
 
     String table(Set<Row> rows, Sizes sizes) {
@@ -88,13 +90,20 @@ final class Results {
                 value(row, Side.TRIREME),
                 value(row, Side.KUBERNETES),
                 text(ratio, ""),
-                (row == Row.MEMORY ? "at most " : "")
-                        + BigDecimal.valueOf(row.goal).stripTrailingZeros().toPlainString(),
+                goal(row),
                 ratio.isEmpty() ? NONE : row.isMetBy(ratio.getAsDouble()) ? "yes" : "**no**",
                 both(side -> cost(row, side, Sample.Cost::cpuMillis)),
                 both(side -> cost(row, side, Sample.Cost::switches)),
                 both(side -> cost(row, side.other(), Sample.Cost::idleCores)),
                 both(side -> Integer.toString(valid(row, side).size())));
+    }
+
+    private static String goal(Row row) {
+        if (row.goal.isEmpty()) {
+            return NONE;
+        }
+        return (row == Row.MEMORY ? "at most " : "")
+                + BigDecimal.valueOf(row.goal.getAsDouble()).stripTrailingZeros().toPlainString();
     }
 
     private String value(Row row, Side side) {

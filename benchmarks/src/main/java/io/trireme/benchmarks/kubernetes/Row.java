@@ -1,30 +1,38 @@
 package io.trireme.benchmarks.kubernetes;
 
-import java.util.Comparator;
-import java.util.EnumSet;
-import java.util.List;
+import io.trireme.benchmarks.api.Protocol;
+
 import java.util.Locale;
-import java.util.Set;
+import java.util.OptionalDouble;
 
 /** A line of the comparison, and how many times better than Kubernetes Trireme should be. */
 enum Row {
-    CONFIGMAP(Unit.PER_SECOND, 4),
-    POD(Unit.PER_SECOND, 4),
-    GET(Unit.PER_SECOND, 8),
+    CONFIGMAP_PROTOBUF(Unit.PER_SECOND, 8),
+    POD_PROTOBUF(Unit.PER_SECOND, 5),
+    GET_PROTOBUF(Unit.PER_SECOND, 10),
+    LIST_PROTOBUF(Unit.MILLISECONDS, 10),
+    WATCH_PROTOBUF(Unit.MILLISECONDS, 10),
+    NODES(Unit.PER_SECOND, 2),
+    SCHEDULE(Unit.PER_SECOND, 6),
+    DROPPED_EVENTS(Unit.PERCENT),
+    CONFIGMAP(Unit.PER_SECOND, 8),
+    POD(Unit.PER_SECOND, 5),
+    GET(Unit.PER_SECOND, 10),
     LIST(Unit.MILLISECONDS, 10),
-    WATCH(Unit.MILLISECONDS, 5),
-    SCHEDULE(Unit.SECONDS, 5),
+    WATCH(Unit.MILLISECONDS, 10),
     PUT_1(Unit.PER_SECOND, 1),
     PUT_64(Unit.PER_SECOND, 2),
     PUT_1000(Unit.PER_SECOND, 2),
     RANGE(Unit.PER_SECOND, 4),
     /** Its ratio is Trireme's share of the peer's memory, and its goal is an upper limit. */
-    MEMORY(Unit.MEBIBYTES, 0.5);
+    MEMORY(Unit.MEBIBYTES, 0.5),
+    OBJECTS(Unit.COUNT);
 
     enum Unit {
         PER_SECOND("/s"),
         MILLISECONDS(" ms"),
-        SECONDS(" s"),
+        PERCENT(" %"),
+        COUNT(""),
         MEBIBYTES(" MiB");
 
         final String suffix;
@@ -35,41 +43,63 @@ enum Row {
     }
 
     final Unit unit;
-    final double goal;
+
+    /** Empty for a row that has no ratio. */
+    final OptionalDouble goal;
 
     Row(Unit unit, double goal) {
         this.unit = unit;
-        this.goal = goal;
+        this.goal = OptionalDouble.of(goal);
     }
 
-    /** Rows that need thousands of objects come late, because creating those warms a JVM. */
-    static List<Row> inMeasuringOrder(Set<Row> rows) {
-        var late = EnumSet.of(LIST, SCHEDULE, MEMORY);
-        return rows.stream().sorted().sorted(Comparator.comparing(late::contains)).toList();
+    Row(Unit unit) {
+        this.unit = unit;
+        this.goal = OptionalDouble.empty();
+    }
+
+    Protocol protocol() {
+        return name().endsWith("_PROTOBUF") ? Protocol.PROTOBUF : Protocol.JSON;
+    }
+
+    /** Whether it has a meaning only in a cluster's first round. */
+    boolean isMeasuredOnce() {
+        return this == NODES;
     }
 
     boolean addsObjects() {
-        return this == CONFIGMAP || this == POD || this == SCHEDULE;
+        return switch (this) {
+            case CONFIGMAP,
+                    CONFIGMAP_PROTOBUF,
+                    POD,
+                    POD_PROTOBUF,
+                    NODES,
+                    SCHEDULE,
+                    DROPPED_EVENTS ->
+                    true;
+            default -> false;
+        };
     }
 
     String title(Sizes sizes) {
+        String form = protocol() == Protocol.PROTOBUF ? "protobuf: " : "JSON: ";
         return switch (this) {
-            case CONFIGMAP -> "create a 1 KiB ConfigMap, 64 clients";
-            case POD -> "create a pod, 64 clients";
-            case GET -> "GET a pod, 64 clients";
-            case LIST ->
-                    String.format(Locale.ROOT, "LIST %,d pods as JSON, median", sizes.listed());
-            case WATCH ->
+            case CONFIGMAP, CONFIGMAP_PROTOBUF -> form + "create a 1 KiB ConfigMap, 64 clients";
+            case POD, POD_PROTOBUF -> form + "create a pod, 64 clients";
+            case GET, GET_PROTOBUF -> form + "GET a pod, 64 clients";
+            case LIST, LIST_PROTOBUF ->
+                    form + String.format(Locale.ROOT, "LIST %,d pods, median", sizes.listed());
+            case WATCH, WATCH_PROTOBUF ->
+                    form
+                            + String.format(
+                                    Locale.ROOT,
+                                    "%,d watchers, 100 changes a second, p99",
+                                    sizes.watchers());
+            case NODES ->
                     String.format(
-                            Locale.ROOT,
-                            "%,d watchers, 100 changes a second, p99",
-                            sizes.watchers());
-            case SCHEDULE ->
-                    String.format(
-                            Locale.ROOT,
-                            "%,d pods created and bound on %,d nodes",
-                            sizes.scheduled(),
-                            sizes.nodes());
+                            Locale.ROOT, "protobuf: create the first %,d Nodes", sizes.nodes());
+            case SCHEDULE -> "protobuf: create and bind pods on them";
+            case DROPPED_EVENTS -> "bindings whose Event was dropped";
+            case OBJECTS -> "pods and ConfigMaps held by then";
             case PUT_1 -> "etcd puts, 1 client";
             case PUT_64 -> "etcd puts, 64 clients";
             case PUT_1000 -> "etcd puts, 1,000 clients";
@@ -79,13 +109,10 @@ enum Row {
     }
 
     double ratio(double trireme, double kubernetes) {
-        return switch (unit) {
-            case PER_SECOND, MEBIBYTES -> trireme / kubernetes;
-            case MILLISECONDS, SECONDS -> kubernetes / trireme;
-        };
+        return unit == Unit.MILLISECONDS ? kubernetes / trireme : trireme / kubernetes;
     }
 
     boolean isMetBy(double ratio) {
-        return this == MEMORY ? ratio <= goal : ratio >= goal;
+        return this == MEMORY ? ratio <= goal.orElseThrow() : ratio >= goal.orElseThrow();
     }
 }

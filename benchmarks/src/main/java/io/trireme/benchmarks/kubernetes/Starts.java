@@ -34,7 +34,8 @@ final class Starts {
                         "share of warm",
                         "starts"));
         starts.forEach(
-                (side, all) -> table.add(line(side, all, warm.findMedian(Row.CONFIGMAP, side))));
+                (side, all) ->
+                        table.add(line(side, all, warm.findMedian(Row.CONFIGMAP_PROTOBUF, side))));
         return table.toString();
     }
 

@@ -2,6 +2,8 @@ package io.trireme.benchmarks.scheduling;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -9,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.trireme.benchmarks.api.HttpConnections;
+import io.trireme.benchmarks.api.Protocol;
 import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
 import io.trireme.benchmarks.load.Parallel;
 import io.trireme.client.ApiCall;
@@ -33,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 
 /** The client that loads either system: 32 concurrent callers, spread over the API servers. */
 public final class SchedulingClient implements AutoCloseable {
@@ -45,6 +49,7 @@ public final class SchedulingClient implements AutoCloseable {
     private static final String PODS = "/api/v1/namespaces/" + NAMESPACE + "/pods";
     private static final String NODE_PREFIX = "node-";
     private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration EVENTS_PAUSE = Duration.ofSeconds(2);
 
     private final MeasuredControlPlane controlPlane;
     private final List<HttpTransport> transports = new ArrayList<>();
@@ -74,7 +79,28 @@ public final class SchedulingClient implements AutoCloseable {
         }
     }
 
-    /** Creates ready nodes without kubelets, and the ServiceAccount that pods need. */
+    /** Creates ready nodes without kubelets, and returns how long that took. */
+    public Duration createNodes() throws IOException, InterruptedException, ExecutionException {
+        List<byte[]> bodies =
+                IntStream.range(0, nodes).mapToObj(number -> encode(node(number))).toList();
+        try (var connections = HttpConnections.open(controlPlane, CALLERS, Protocol.PROTOBUF)) {
+            long start = System.nanoTime();
+            Parallel.run(
+                    CALLERS,
+                    nodes,
+                    (caller, number) ->
+                            connections.create(caller, "/api/v1/nodes", bodies.get(number)));
+            return Duration.ofNanos(System.nanoTime() - start);
+        }
+    }
+
+    private static byte[] encode(HasMetadata object) {
+        return Protocol.PROTOBUF.encode(new String(ObjectCodec.write(object), UTF_8));
+    }
+
+    /**
+     * Untaints the nodes of {@link #createNodes}, and creates the ServiceAccount that pods need.
+     */
     public void prepare() throws InterruptedException, ExecutionException {
         connect();
         var account =
@@ -95,10 +121,12 @@ public final class SchedulingClient implements AutoCloseable {
         byte[] untaint = "{\"spec\":{\"taints\":null}}".getBytes(UTF_8);
         inParallel(
                 nodes,
-                (client, number) -> {
-                    Node node = client.resource(Node.class).create(node(number));
-                    client.resource(Node.class).patch(ObjectKey.of(node), PatchType.MERGE, untaint);
-                });
+                (client, number) ->
+                        client.resource(Node.class)
+                                .patch(
+                                        ObjectKey.clusterScoped(NODE_PREFIX + number),
+                                        PatchType.MERGE,
+                                        untaint));
     }
 
     /** Opens one connection to each server, which the callers share. An idle one gets closed. */
@@ -143,17 +171,17 @@ public final class SchedulingClient implements AutoCloseable {
         String prefix = prefix();
         int groupSize = Math.min(GROUP_SIZE_MAX, nodes / 2);
         // Encoded ahead and sent raw: the client shares the cores with what it measures.
-        var bodies = new ArrayList<String>();
+        var bodies = new ArrayList<byte[]>();
         for (int number = 0; number < pods; number++) {
             Pod pod = workload.pod(NAMESPACE, prefix + number, prefix + number / groupSize);
-            bodies.add(new String(ObjectCodec.write(pod), UTF_8));
+            bodies.add(encode(pod));
         }
         var resource = client(0).resource(Pod.class);
         String version =
                 resource.list(NAMESPACE, ListOptions.ALL.withPage(1, "")).resourceVersion();
         var bindings = new FutureTask<>(() -> awaitBindings(version, pods));
         Thread.ofVirtual().name("bindings").start(bindings);
-        try (var connections = HttpConnections.open(controlPlane, CALLERS)) {
+        try (var connections = HttpConnections.open(controlPlane, CALLERS, Protocol.PROTOBUF)) {
             Duration cpu = controlPlane.cpuTime();
             long start = System.nanoTime();
             Parallel.run(
@@ -170,6 +198,19 @@ public final class SchedulingClient implements AutoCloseable {
         } finally {
             bindings.cancel(true);
         }
+    }
+
+    /** The number of pods whose binding has an Event, once a count has found no new ones. */
+    public int scheduledEvents() throws InterruptedException {
+        var scheduled = new ListOptions("", "reason=Scheduled", 0, "");
+        int before;
+        int count = -1;
+        do {
+            before = count;
+            Thread.sleep(EVENTS_PAUSE);
+            count = client(0).resource(Event.class).list(NAMESPACE, scheduled).items().size();
+        } while (count > before);
+        return count;
     }
 
     private String prefix() {

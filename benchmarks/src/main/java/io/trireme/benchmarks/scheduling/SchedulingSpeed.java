@@ -74,6 +74,7 @@ public final class SchedulingSpeed {
         var rounds = new EnumMap<PodWorkload, Round>(PodWorkload.class);
         int pods = given.count("pods");
         try (var client = new SchedulingClient(controlPlane, given.count("nodes"))) {
+            client.createNodes();
             client.prepare();
             for (int i = 0; i < given.countOrNone("warmup"); i++) {
                 print(system + ", warm-up", pods, client.schedule(PodWorkload.PLAIN, pods));

@@ -32,14 +32,14 @@ class ResultsTest {
         results.add(
                 Row.GET,
                 Side.TRIREME,
-                new Sample(9_000, Optional.of(new Sample.Cost(0.1, 2, 0.5, 0.15))));
+                new Sample(12_000, Optional.of(new Sample.Cost(0.1, 2, 0.5, 0.15))));
         results.add(
                 Row.GET,
                 Side.KUBERNETES,
                 new Sample(1_000, Optional.of(new Sample.Cost(1.5, 12, 0.1, 0.07))));
 
         assertEquals(
-                "| GET a pod, 64 clients | 9,000/s | 1,000/s | 9.00 | 8 | yes | 0.10 / 1.50 | 2.00 / 12.0 | 0.07 / 0.15 | 1 / 1 |",
+                "| JSON: GET a pod, 64 clients | 12,000/s | 1,000/s | 12.0 | 10 | yes | 0.10 / 1.50 | 2.00 / 12.0 | 0.07 / 0.15 | 1 / 1 |",
                 line(Row.GET));
         assertTrue(results.meetsGoals(Set.of(Row.GET)));
     }
@@ -50,7 +50,7 @@ class ResultsTest {
         add(Row.LIST, Side.KUBERNETES, 300, 500);
 
         assertEquals(
-                "| LIST 5,000 pods as JSON, median | 100 ms | 400 ms | 4.00 | 10 | **no** | - / - | - / - | - / - | 3 / 2 |",
+                "| JSON: LIST 5,000 pods, median | 100 ms | 400 ms | 4.00 | 10 | **no** | - / - | - / - | - / - | 3 / 2 |",
                 line(Row.LIST));
         assertFalse(results.meetsGoals(Set.of(Row.LIST)));
     }
@@ -70,7 +70,7 @@ class ResultsTest {
         add(Row.POD, Side.KUBERNETES, 100);
         results.fail(Row.POD, Side.TRIREME);
 
-        assertTrue(line(Row.POD).contains("| **failed** | 100/s | - | 4 | - |"));
+        assertTrue(line(Row.POD).contains("| **failed** | 100/s | - | 5 | - |"));
         assertTrue(results.hasFailures());
         assertFalse(results.meetsGoals(Set.of(Row.POD)));
     }
@@ -83,7 +83,7 @@ class ResultsTest {
 
     @Test
     void firstSecondsAreComparedWithTheWarmRate() {
-        add(Row.CONFIGMAP, Side.TRIREME, 1_000);
+        add(Row.CONFIGMAP_PROTOBUF, Side.TRIREME, 1_000);
         var starts = new Starts();
         starts.add(Side.TRIREME, new Starts.Start(7, 200));
         starts.add(Side.TRIREME, new Starts.Start(9, 300));
@@ -97,10 +97,11 @@ class ResultsTest {
     }
 
     @Test
-    void rowsThatNeedManyObjectsAreMeasuredLast() {
-        assertEquals(
-                List.of(Row.POD, Row.RANGE, Row.LIST, Row.SCHEDULE, Row.MEMORY),
-                Row.inMeasuringOrder(
-                        Set.of(Row.MEMORY, Row.SCHEDULE, Row.RANGE, Row.LIST, Row.POD)));
+    void rowWithoutAGoalHasNoRatio() {
+        add(Row.DROPPED_EVENTS, Side.TRIREME, 0);
+        add(Row.DROPPED_EVENTS, Side.KUBERNETES, 25);
+
+        assertTrue(line(Row.DROPPED_EVENTS).contains("| 25.0 % | - | - | - |"));
+        assertTrue(results.meetsGoals(Set.of(Row.DROPPED_EVENTS)));
     }
 }

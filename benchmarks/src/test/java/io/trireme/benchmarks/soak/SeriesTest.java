@@ -1,0 +1,28 @@
+package io.trireme.benchmarks.soak;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
+
+class SeriesTest {
+    private static boolean grows(IntToDoubleFunction byMinute) {
+        var series = new Series("server-1", "threads");
+        IntStream.range(0, 120).mapToDouble(byMinute).forEach(series::add);
+        return series.grows();
+    }
+
+    @Test
+    void steadyRiseIsGrowth() {
+        assertTrue(grows(minute -> 100 + minute));
+    }
+
+    @Test
+    void riseThatEndsAndALateSpikeAreNot() {
+        assertFalse(grows(minute -> 100 + Math.min(minute, 60)));
+        assertFalse(grows(minute -> minute == 110 ? 900 : 100));
+    }
+}
