@@ -185,7 +185,7 @@ public final class ResourceApi implements ApiHandler, AutoCloseable {
                                 served.find(EXTENSIONS, CustomDefinition.RESOURCE.resource())
                                         .orElseThrow(),
                                 storage));
-        var updating = new Updating(storage, admission, ownership, guard, quotas);
+        var updating = new Updating(storage, admission, ownership, guard, quotas, time);
         var patching = new Patching(clock);
         var deletion = new Deletion(storage, admission, clock);
         var watching = new Watching(feed, listing, clock, replyMemory, metrics);

@@ -113,6 +113,14 @@ final class HollowNodeProcesses implements AutoCloseable {
         }
     }
 
+    /** The CPU time that the running processes have used. */
+    Duration cpuTime() {
+        return processes.values().stream()
+                .map(process -> ProcessHandle.of(process.pid()).orElseThrow())
+                .map(process -> process.info().totalCpuDuration().orElseThrow())
+                .reduce(Duration.ZERO, Duration::plus);
+    }
+
     /** Kills the nodes from this number on, which must be where a {@link #start} began. */
     void stopFrom(int number) throws InterruptedException {
         var stopped = processes.tailMap(number, true);

@@ -2,6 +2,7 @@ package io.trireme.benchmarks.scale;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Node;
@@ -132,6 +133,21 @@ final class Population {
             nodes.requireAlive();
             Thread.sleep(POLL);
         }
+    }
+
+    /** The number of the step's pods whose binding has an Event. */
+    int scheduledEvents(Step step) throws InterruptedException {
+        var scheduled = new ListOptions("", "reason=Scheduled", 0, "");
+        int count = 0;
+        String next = "";
+        do {
+            var page =
+                    clients.resource(0, Event.class)
+                            .list(namespace(step), scheduled.withPage(PAGE, next));
+            count += page.items().size();
+            next = page.continueToken();
+        } while (!next.isEmpty());
+        return count;
     }
 
     int nodesNotReady() throws InterruptedException {

@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 /** The scale benchmark. Its arguments and method are in benchmarks/README.md. */
 public final class ScaleLimit {
     private static final double MIB = 1 << 20;
+    private static final Duration IDLE = Duration.ofSeconds(30);
     private static final Duration LEADER_LIMIT = Duration.ofMinutes(2);
 
     private final long beganNanos = System.nanoTime();
@@ -34,7 +35,7 @@ public final class ScaleLimit {
 
     /**
      * @param settle the pause before the idle CPU time is measured
-     * @param length of the idle measurement, and of the latency measurement
+     * @param length of the latency measurement
      * @param limit after which no step begins
      */
     private record Timing(Duration settle, Duration length, Duration limit) {}
@@ -145,30 +146,35 @@ public final class ScaleLimit {
         Duration cpu = controlPlane.cpuTime();
         long start = System.nanoTime();
         population.addPods(before, step);
+        double seconds = (System.nanoTime() - start) / 1e9;
+        cpu = controlPlane.cpuTime().minus(cpu);
+        print(step.pods() + " pods are ready");
+
+        Thread.sleep(timing.settle());
+        Duration servers = controlPlane.cpuTime();
+        Duration generator = nodes.cpuTime();
+        Thread.sleep(IDLE);
+        double idleCores = idleCores(controlPlane.cpuTime().minus(servers));
+        double nodeCores = idleCores(nodes.cpuTime().minus(generator));
         var growth =
                 new StepResult.Growth(
                         step.minus(before),
-                        (System.nanoTime() - start) / 1e9,
-                        controlPlane.cpuTime().minus(cpu).toNanos() / 1e9);
-        print(step.pods() + " pods are ready");
-        double idleCores = idleCores();
-        var latencies = ApiProbe.measure(clients, step, timing.length());
+                        seconds,
+                        cpu.toNanos() / 1e9,
+                        population.scheduledEvents(step));
+        var latencies = ApiProbe.measure(controlPlane, clients, step, timing.length());
         var resident = new ArrayList<Double>();
         for (ProcessHandle server : controlPlane.processes()) {
             resident.add(ProcessMemory.of(server.pid()).rssMiB());
         }
         int notReady = population.nodesNotReady();
         var heaps = new StepResult.Heaps(heapBefore, heapWithNodes, liveHeaps());
-        return new StepResult(step, growth, idleCores, latencies, resident, heaps, notReady);
+        return new StepResult(
+                step, growth, idleCores, nodeCores, latencies, resident, heaps, notReady);
     }
 
-    private double idleCores() throws IOException, InterruptedException {
-        Thread.sleep(timing.settle());
-        Duration before = controlPlane.cpuTime();
-        long start = System.nanoTime();
-        Thread.sleep(timing.length());
-        return (double) controlPlane.cpuTime().minus(before).toNanos()
-                / (System.nanoTime() - start);
+    private static double idleCores(Duration cpuTime) {
+        return (double) cpuTime.toMillis() / IDLE.toMillis();
     }
 
     /** A full collection can cost a server its leadership, so this waits for leaders afterwards. */

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
  * The measurements of one step.
  *
  * @param idleCores the CPU use of all servers together while only the nodes call them
+ * @param nodeCores that of the hollow nodes in the same time
  * @param residentMiB of each server
  * @param nodesNotReady at the end of the step
  */
@@ -18,24 +19,30 @@ record StepResult(
         Step step,
         Growth growth,
         double idleCores,
+        double nodeCores,
         Latencies latencies,
         List<Double> residentMiB,
         Heaps heaps,
         int nodesNotReady) {
     private static final double SLO_MILLIS = 1_000;
+    private static final double STARTUP_SLO_MILLIS = 5_000;
+    private static final double LIST_SLO_MILLIS = 30_000;
 
     static final String HEADER =
             Markdown.header(
                     "nodes",
                     "pods",
                     "pods started a second",
+                    "their Events dropped, %",
                     "mutating p99, ms",
                     "read p99, ms",
+                    "pod startup p99, ms",
+                    "slowest list, ms",
                     "failed calls",
                     "nodes not ready",
                     "resident, MiB",
                     "live heap, MiB",
-                    "idle cores",
+                    "idle cores: servers / nodes",
                     "idle CPU a node, ms/s",
                     "holds");
 
@@ -45,11 +52,17 @@ record StepResult(
      * @param added by the step
      * @param seconds until all pods were ready
      * @param cpuSeconds of all servers in that time
+     * @param events the number of pods whose binding has an Event
      */
-    record Growth(Step added, double seconds, double cpuSeconds) {}
+    record Growth(Step added, double seconds, double cpuSeconds, int events) {}
 
-    /** The p99 of the successful calls on single objects, and the number of failed calls. */
-    record Latencies(double mutatingMillis, double readMillis, long failed) {}
+    /** The p99 of successful calls and pod starts, the slowest list, and the failed calls. */
+    record Latencies(
+            double mutatingMillis,
+            double readMillis,
+            double startupMillis,
+            double listMillis,
+            long failed) {}
 
     /** Each server's live heap in MiB: before the step, with its nodes, and with its pods too. */
     record Heaps(List<Double> before, List<Double> withNodes, List<Double> withPods) {}
@@ -60,6 +73,8 @@ record StepResult(
     boolean holds() {
         return latencies.mutatingMillis() <= SLO_MILLIS
                 && latencies.readMillis() <= SLO_MILLIS
+                && latencies.startupMillis() <= STARTUP_SLO_MILLIS
+                && latencies.listMillis() <= LIST_SLO_MILLIS
                 && latencies.failed() == 0
                 && nodesNotReady == 0;
     }
@@ -69,13 +84,16 @@ record StepResult(
                 Integer.toString(step.nodes()),
                 Integer.toString(step.pods()),
                 Markdown.number(growth.added().pods() / growth.seconds()),
+                Markdown.number(100 - 100.0 * growth.events() / growth.added().pods()),
                 Markdown.number(latencies.mutatingMillis()),
                 Markdown.number(latencies.readMillis()),
+                Markdown.number(latencies.startupMillis()),
+                Markdown.number(latencies.listMillis()),
                 Long.toString(latencies.failed()),
                 Integer.toString(nodesNotReady),
                 each(residentMiB),
                 each(heaps.withPods()),
-                Markdown.number(idleCores),
+                each(List.of(idleCores, nodeCores)),
                 Markdown.number(idleMillisPerNode()),
                 holds() ? "yes" : "**no**");
     }

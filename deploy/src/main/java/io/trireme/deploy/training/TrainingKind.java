@@ -12,6 +12,13 @@ enum TrainingKind {
             "coordination.k8s.io/v1",
             "Lease",
             "\"spec\":{\"holderIdentity\":\"training\",\"leaseDurationSeconds\":40}"),
+    NODE(
+            "v1",
+            "Node",
+            """
+            "status":{"capacity":{"cpu":"4","memory":"16Gi","pods":"110"},
+             "conditions":[{"type":"Ready","status":"False"}]}
+            """),
     SERVICE("v1", "Service", "\"spec\":{\"selector\":{\"app\":\"web\"},\"ports\":[{\"port\":80}]}"),
     DEPLOYMENT(
             "apps/v1",
@@ -22,7 +29,7 @@ enum TrainingKind {
             """
                     .formatted(podSpec()));
 
-    static final List<TrainingKind> FREQUENT = List.of(CONFIG_MAP, POD, SECRET, LEASE);
+    static final List<TrainingKind> FREQUENT = List.of(CONFIG_MAP, POD, SECRET, LEASE, NODE);
 
     private final String apiVersion;
     private final String kind;
@@ -46,7 +53,7 @@ enum TrainingKind {
     String path() {
         return (apiVersion.contains("/") ? "/apis/" : "/api/")
                 + apiVersion
-                + "/namespaces/default/"
+                + (this == NODE ? "/" : "/namespaces/default/")
                 + kind.toLowerCase(Locale.ROOT)
                 + "s";
     }

@@ -61,7 +61,13 @@ public final class TrainingLoad {
                 for (TrainingKind kind : TrainingKind.FREQUENT) {
                     for (int i = 0; i < WATCHES_PER_KIND; i++) {
                         ApiStream watch =
-                                transport.stream(ApiCall.get(kind.path() + "?watch=true"));
+                                transport.stream(
+                                        ApiCall.get(kind.path() + "?watch=true")
+                                                .withHeader(
+                                                        "accept",
+                                                        i == 0
+                                                                ? TrainingRequests.PROTOBUF
+                                                                : TrainingRequests.JSON));
                         watches.add(watch);
                         readers.add(threads.submit(() -> read(watch)));
                     }
@@ -88,7 +94,11 @@ public final class TrainingLoad {
         for (int round = 0; round == 0 || System.nanoTime() - endNanos < 0; round++) {
             for (TrainingKind kind : TrainingKind.FREQUENT) {
                 String name = "train-" + client + "-" + round;
-                requests.create(kind, name);
+                if (client % 3 == 0) {
+                    requests.create(kind, name);
+                } else {
+                    requests.createInProtobuf(kind, name);
+                }
                 requests.get(kind, name);
                 switch ((client + round) % 4) {
                     case 0 -> requests.replace(kind, name, TrainingRequests.JSON);

@@ -2,9 +2,13 @@ package io.trireme.deploy.training;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.trireme.api.codec.Json;
+import io.trireme.api.codec.protobuf.ObjectMessage;
 import io.trireme.client.ApiCall;
 import io.trireme.client.ApiResponse;
 import io.trireme.client.ApiTransport;
+
+import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -46,6 +50,13 @@ final class TrainingRequests {
 
     void create(TrainingKind kind, String name) throws IOException, InterruptedException {
         send(write("POST", kind.path(), JSON, kind.manifest(name)));
+    }
+
+    void createInProtobuf(TrainingKind kind, String name) throws IOException, InterruptedException {
+        var object = (ObjectNode) Json.parse(kind.manifest(name).getBytes(UTF_8));
+        byte[] body = ObjectMessage.of(object).orElseThrow().write(object);
+        var headers = new TreeMap<>(Map.of("accept", PROTOBUF, "content-type", PROTOBUF));
+        send(new ApiCall("POST", kind.path(), headers, body));
     }
 
     void get(TrainingKind kind, String name) throws IOException, InterruptedException {

@@ -18,6 +18,7 @@ import io.trireme.apiserver.registry.write.WriteAttempts.Step;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,19 +33,22 @@ public final class Updating {
     private final Ownership ownership;
     private final WriteGuard guard;
     private final Quotas quotas;
+    private final HeartbeatBatching heartbeats;
 
     public Updating(
             ObjectStorage storage,
             AdmissionChain admission,
             Ownership ownership,
             WriteGuard guard,
-            Quotas quotas) {
+            Quotas quotas,
+            InstantSource clock) {
         this.storage = storage;
         this.attempts = new WriteAttempts(storage);
         this.admission = admission;
         this.ownership = ownership;
         this.guard = guard;
         this.quotas = quotas;
+        this.heartbeats = new HeartbeatBatching(clock);
     }
 
     /** What a write makes of an object; made anew for each attempt. */
@@ -172,6 +176,7 @@ public final class Updating {
         }
         byte[] json = Trees.stored(stored);
         HeapQuota.admitUpdate(context, live, json);
+        heartbeats.await(context);
         return new Step.Write<>(() -> put(context, live, json, attached));
     }
 

@@ -1,0 +1,44 @@
+package io.trireme.benchmarks.scale;
+
+import io.trireme.benchmarks.api.HttpConnections;
+import io.trireme.benchmarks.api.ListTimes;
+import io.trireme.benchmarks.api.Protocol;
+import io.trireme.benchmarks.controlplane.MeasuredControlPlane;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/** Lists all pods, all nodes and one Deployment's pods in turn, with a pause after each. */
+final class ListProbe {
+    private static final Duration PAUSE = Duration.ofSeconds(5);
+
+    private ListProbe() {}
+
+    /** Returns the milliseconds of the slowest list. A failed list throws. */
+    static double slowest(MeasuredControlPlane controlPlane, Step step, Duration length)
+            throws IOException, InterruptedException {
+        var paths =
+                List.of(
+                        "/api/v1/pods",
+                        "/api/v1/nodes",
+                        "/api/v1/namespaces/%s/pods?labelSelector=app%%3Dapp-0"
+                                .formatted(Population.namespace(step)));
+        int servers = controlPlane.apiServers().size();
+        long end = System.nanoTime() + length.toNanos();
+        double slowest = 0;
+        try (var connections = HttpConnections.open(controlPlane, servers, Protocol.PROTOBUF)) {
+            for (int i = 0; System.nanoTime() - end < 0; i++) {
+                var list =
+                        ListTimes.take(
+                                connections,
+                                i / paths.size() % servers,
+                                paths.get(i % paths.size()),
+                                Protocol.PROTOBUF.mediaType());
+                slowest = Math.max(slowest, list.allMillis());
+                Thread.sleep(PAUSE);
+            }
+        }
+        return slowest;
+    }
+}
