@@ -52,7 +52,7 @@
               <includeScope>runtime</includeScope>
               <outputDirectory>${dist}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
-              <excludeArtifactIds>rocksdbjni</excludeArtifactIds>
+              <excludeArtifactIds>rocksdbjni,bcprov-jdk18on,bcpkix-jdk18on,bcutil-jdk18on</excludeArtifactIds>
               <excludeGroupIds>software.amazon</excludeGroupIds>
             </configuration>
           </execution>
@@ -114,6 +114,28 @@
                   <zipfileset src="${org.rocksdb:rocksdbjni:jar}" excludes="librocksdbjni-*"/>
                   <zipfileset src="${org.rocksdb:rocksdbjni:jar}" includes="${native}"/>
                 </zip>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- An AOT cache leaves out the classes of signed jars, and each start would verify them. -->
+            <id>bouncy-castle-unsigned</id><phase>package</phase><goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <macrodef name="unsign">
+                  <attribute name="jar"/>
+                  <sequential>
+                    <local name="file"/>
+                    <basename property="file" file="@{jar}"/>
+                    <jar destfile="${dist}/lib/${file}">
+                      <zipfileset src="@{jar}" excludes="META-INF/*.SF META-INF/*.RSA META-INF/*.DSA"/>
+                      <manifest><attribute name="Multi-Release" value="true"/></manifest>
+                    </jar>
+                  </sequential>
+                </macrodef>
+                <unsign jar="${org.bouncycastle:bcprov-jdk18on:jar}"/>
+                <unsign jar="${org.bouncycastle:bcpkix-jdk18on:jar}"/>
+                <unsign jar="${org.bouncycastle:bcutil-jdk18on:jar}"/>
               </target>
             </configuration>
           </execution>

@@ -5,7 +5,7 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
-import io.trireme.store.tls.PemStreams;
+import io.trireme.store.tls.PemReader;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,9 +24,10 @@ final class EtcdClients {
         return NettyChannelBuilder.forAddress(door)
                 .sslContext(
                         GrpcSslContexts.forClient()
-                                .trustManager(PemStreams.of(tls.authority()))
+                                .trustManager(PemReader.certificates(tls.authority()))
                                 .keyManager(
-                                        PemStreams.of(tls.certificate()), PemStreams.of(tls.key()))
+                                        PemReader.key(tls.key()),
+                                        PemReader.certificates(tls.certificate()))
                                 .build())
                 .build();
     }

@@ -9,7 +9,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.trireme.store.Store;
-import io.trireme.store.tls.PemStreams;
+import io.trireme.store.tls.PemReader;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,8 +110,11 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     private static SslContext sslContext(EtcdTls tls) throws IOException {
-        return GrpcSslContexts.forServer(PemStreams.of(tls.certificate()), PemStreams.of(tls.key()))
-                .trustManager(PemStreams.of(tls.authority()))
+        return GrpcSslContexts.configure(
+                        SslContextBuilder.forServer(
+                                PemReader.key(tls.key()),
+                                PemReader.certificates(tls.certificate())))
+                .trustManager(PemReader.certificates(tls.authority()))
                 .clientAuth(ClientAuth.REQUIRE)
                 .build();
     }

@@ -1,7 +1,7 @@
 package io.trireme.store.ratis.transport;
 
 import io.trireme.store.ratis.config.StoreTls;
-import io.trireme.store.tls.PemStreams;
+import io.trireme.store.tls.PemReader;
 
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
@@ -40,9 +40,9 @@ public final class PeerTls {
             return new PeerTls(
                     sockets(
                             SslContextBuilder.forServer(
-                                            PemStreams.of(files.certificate()),
-                                            PemStreams.of(files.key()))
-                                    .trustManager(PemStreams.of(files.authority()))));
+                                            PemReader.key(files.key()),
+                                            PemReader.certificates(files.certificate()))
+                                    .trustManager(PemReader.certificates(files.authority()))));
         } catch (IllegalArgumentException e) {
             throw new SSLException(e.getMessage(), e);
         }
