@@ -26,6 +26,12 @@ final class NodeFaults implements AutoCloseable {
         nodes.cluster().kill(node);
     }
 
+    /** Also kills a server, as on an installed machine that runs both. */
+    void cutPowerWith(String server) throws IOException, InterruptedException {
+        cutPower();
+        nodes.cluster().kill(server);
+    }
+
     /** Drops all packets on the node's link, in its own network namespace. */
     void partition() throws IOException, InterruptedException {
         String link =

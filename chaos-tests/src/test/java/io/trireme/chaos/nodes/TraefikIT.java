@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fabric8.kubernetes.client.readiness.Readiness;
+import io.trireme.chaos.cluster.ClusterState;
 import io.trireme.client.tls.TlsContexts;
 
 import org.junit.jupiter.api.Tag;
@@ -116,7 +117,7 @@ final class TraefikIT {
         }
     }
 
-    /** The goal is 5 s for each figure. */
+    /** Each lost machine is also the server that leads Raft. The goal is 5 s for each figure. */
     private void isServedAgainAfterTheLossOfNodes(RealNodes nodes, TestNamespace namespace)
             throws Exception {
         SSLContext tls = TlsContexts.trusting(Files.readAllBytes(directory.resolve("tls.crt")));
@@ -132,10 +133,16 @@ final class TraefikIT {
                                         .filter(one -> !one.equals(holding))
                                         .findFirst()
                                         .orElseThrow();
+                String server =
+                        nodes.cluster()
+                                .awaitStatus(ClusterState::whole, Duration.ofMinutes(3))
+                                .raftLeader()
+                                .orElseThrow();
                 try (var faults = new NodeFaults(nodes, node)) {
                     long lost = System.nanoTime();
-                    faults.cutPower();
-                    await().until(() -> !readyEndpointNodes(namespace).contains(node));
+                    faults.cutPowerWith(server);
+                    await().ignoreExceptions()
+                            .until(() -> !readyEndpointNodes(namespace).contains(node));
                     double gap = client.awaitServed();
                     System.out.printf(
                             "lost %s: longest gap %.2f s, last failure ended after %.2f s%n",
