@@ -30,17 +30,19 @@ final class HighestLevelsIT {
 
         assertTrue(out.contains("This cluster reaches level 6."), out);
         assertTrue(out.contains("not a change of version"), out);
-        JsonNode outage =
+        JsonNode loss =
                 JsonMapper.shared()
                         .readTree(report.resolve("report.json"))
                         .required("scenarios")
                         .valueStream()
                         .filter(scenario -> scenario.path("level").asInt() == 5)
                         .findFirst()
-                        .orElseThrow()
-                        .requiredAt("/faults/0/outages/application");
-        assertTrue(outage.required("recovered").asBoolean());
-        assertTrue(outage.required("seconds").asDouble() > 0, "no request went to the lost pod");
+                        .orElseThrow();
+        assertTrue(loss.requiredAt("/faults/0/outages/application/recovered").asBoolean());
+        // Traffic leaves the node so soon that no request may fail. The replacement shows the loss.
+        assertTrue(
+                loss.requiredAt("/checks/1/summary").asString().startsWith("a new pod served"),
+                loss::toString);
     }
 
     @Test
