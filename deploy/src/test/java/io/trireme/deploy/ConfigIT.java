@@ -109,8 +109,8 @@ final class ConfigIT {
 
     private void rejectsBadInput() throws IOException {
         assertHas("ServiceCIDR", run(78, "config", "set", "service-cidr=10.1.0.0/16"));
-        assertHas("must be a number", run(1, "config", "set", "backup-retention=many"));
-        assertHas("shorter than lease-duration", run(1, "config", "set", "lease-duration=2s"));
+        assertHas("must be a number", run(78, "config", "set", "backup-retention=many"));
+        assertHas("shorter than lease-duration", run(78, "config", "set", "lease-duration=2s"));
         assertHas(
                 "no such file",
                 run(78, "config", "set", "token-file=" + directory.resolve("none")));
@@ -125,12 +125,12 @@ final class ConfigIT {
                         "authorization-config",
                         "scheduler-config",
                         "encryption-provider-config")) {
-            assertHas(wrong.toString(), run(1, "config", "set", key + "=" + wrong));
+            assertHas(wrong.toString(), run(78, "config", "set", key + "=" + wrong));
         }
         assertHas(
                 "credentials",
                 run(
-                        1,
+                        78,
                         "config",
                         "set",
                         "archive-url=s3://bucket?endpoint=http://127.0.0.1:1&credentials="

@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.operations.JsonClient;
 import io.trireme.deploy.operations.Operations.Request;
 import io.trireme.deploy.operations.Operations.Submission;
@@ -63,7 +64,7 @@ final class OperationOptions {
         try (JsonClient json = cluster.jsonClient()) {
             var client = new OperationsClient(json);
             var request = new Request(kind, parameters, allowDowntime);
-            Plan plan = OperationWatch.retry(() -> client.plan(request));
+            Plan plan = plan(client, request);
             print(plan, out);
             if (dryRun || plan.steps().isEmpty()) {
                 return 0;
@@ -83,6 +84,16 @@ final class OperationOptions {
                     : OperationWatch.exitCode(
                             new OperationWatch(client, plan, out, cluster)
                                     .follow(submission.id(), 0));
+        }
+    }
+
+    /** A rejected plan has the exit code of bad input, unlike an operation that has failed. */
+    private static Plan plan(OperationsClient client, Request request)
+            throws IOException, InterruptedException {
+        try {
+            return OperationWatch.retry(() -> client.plan(request));
+        } catch (JsonClient.RejectedException e) {
+            throw new ConfigException(e.getMessage(), e);
         }
     }
 
