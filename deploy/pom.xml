@@ -127,7 +127,7 @@
                   <sequential>
                     <local name="file"/>
                     <basename property="file" file="@{jar}"/>
-                    <jar destfile="${dist}/lib/${file}">
+                    <jar destfile="${dist}/lib/${file}" modificationtime="${project.build.outputTimestamp}">
                       <zipfileset src="@{jar}" excludes="META-INF/*.SF META-INF/*.RSA META-INF/*.DSA"/>
                       <manifest><attribute name="Multi-Release" value="true"/></manifest>
                     </jar>

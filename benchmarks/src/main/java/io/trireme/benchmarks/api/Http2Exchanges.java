@@ -31,7 +31,7 @@ final class Http2Exchanges extends ChannelInboundHandlerAdapter implements Excha
                                     .pushEnabled(false)
                                     .initialWindowSize(STREAM_WINDOW_BYTES))
                     .gracefulShutdownTimeoutMillis(0)
-                    .frameListener(new Frames())
+                    .frameListener(new Listener())
                     .build();
     private ChannelHandlerContext own;
 
@@ -113,7 +113,7 @@ final class Http2Exchanges extends ChannelInboundHandlerAdapter implements Excha
         var _ = context.close();
     }
 
-    private final class Frames extends Http2FrameAdapter {
+    private final class Listener extends Http2FrameAdapter {
         @Override
         public void onHeadersRead(
                 ChannelHandlerContext context,

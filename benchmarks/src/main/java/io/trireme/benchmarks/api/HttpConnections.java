@@ -44,7 +44,6 @@ import java.util.regex.Pattern;
  */
 public final class HttpConnections implements AutoCloseable {
     private static final int EVENT_LOOPS = 2;
-
     private static final long CLOSE_SECONDS_MAX = 5;
     private static final long CALL_SECONDS_MAX = 60;
 

@@ -20,8 +20,8 @@ public final class NumberedObjects {
     /** What a server adds itself comes to about 1,300 bytes. */
     private static final String POD =
             """
-            {"apiVersion":"v1","kind":"Pod","metadata":{"name":"NAME","labels":{"app":"many",\
-            "part":"one"},"annotations":{"example.test/filler":"FILLER"}},"spec":{\
+            {"apiVersion":"v1","kind":"Pod","metadata":{"name":"NAME","labels":{"app":"many"}\
+            ,"annotations":{"example.test/filler":"FILLER"}},"spec":{\
             "schedulerName":"nobody","automountServiceAccountToken":false,"containers":[{\
             "name":"main","image":"example.test/main:1","ports":[{"containerPort":8080}],\
             "env":[{"name":"A","value":"1"},{"name":"B","value":"2"}],\

@@ -107,7 +107,6 @@ public final class BesideKubernetes implements AutoCloseable {
                     }
                 }
             }
-
             if (sides.contains(Side.TRIREME)) {
                 warmUpJit(jitRounds);
             }

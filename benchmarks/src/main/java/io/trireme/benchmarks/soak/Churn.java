@@ -10,8 +10,31 @@ import java.time.Duration;
 final class Churn {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String TIMEOUT = "--timeout=4m";
-    private static final String APPLICATION =
-            """
+
+    private final Kubectl kubectl;
+    private final int replicas;
+    private int rounds;
+
+    Churn(RunningCluster cluster, int replicas) {
+        this.kubectl = cluster.kubectl().withLimit(LIMIT);
+        this.replicas = replicas;
+    }
+
+    /** Starts an application, calls it through DNS and its Service, and deletes it. */
+    void round() throws IOException, InterruptedException {
+        String namespace = "churn-" + ++rounds;
+        Kubectl inside = kubectl.inNamespace(namespace);
+        kubectl.run("create", "namespace", namespace).requireSuccess();
+        inside.runWithInput(application(), "create", "-f", "-").requireSuccess();
+        inside.run("rollout", "status", "deployment/web", TIMEOUT).requireSuccess();
+        inside.run("wait", "--for=condition=Complete", "job/call", TIMEOUT).requireSuccess();
+        inside.run("logs", "job/call").requireSuccess();
+        inside.run("exec", "deployment/web", "--", "true").requireSuccess();
+        kubectl.run("delete", "namespace", namespace, TIMEOUT).requireSuccess();
+    }
+
+    private String application() {
+        return """
             apiVersion: v1
             kind: ConfigMap
             metadata: {name: page}
@@ -57,28 +80,8 @@ final class Churn {
                   - name: main
                     image: localhost/trireme/busybox:1
                     command: [sh, -c, 'until timeout 5 wget -qO- http://web; do sleep 1; done']
-            """;
-
-    private final Kubectl kubectl;
-    private final int replicas;
-    private int rounds;
-
-    Churn(RunningCluster cluster, int replicas) {
-        this.kubectl = cluster.kubectl().withLimit(LIMIT);
-        this.replicas = replicas;
-    }
-
-    /** Starts an application, calls it through DNS and its Service, and deletes it. */
-    void round() throws IOException, InterruptedException {
-        String namespace = "churn-" + ++rounds;
-        Kubectl inside = kubectl.inNamespace(namespace);
-        kubectl.run("create", "namespace", namespace).requireSuccess();
-        inside.runWithInput(APPLICATION.formatted(replicas), "create", "-f", "-").requireSuccess();
-        inside.run("rollout", "status", "deployment/web", TIMEOUT).requireSuccess();
-        inside.run("wait", "--for=condition=Complete", "job/call", TIMEOUT).requireSuccess();
-        inside.run("logs", "job/call").requireSuccess();
-        inside.run("exec", "deployment/web", "--", "true").requireSuccess();
-        kubectl.run("delete", "namespace", namespace, TIMEOUT).requireSuccess();
+            """
+                .formatted(replicas);
     }
 
     /** The number of pods that have come and gone. */

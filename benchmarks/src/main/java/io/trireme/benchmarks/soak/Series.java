@@ -39,7 +39,8 @@ final class Series {
     private double median(int quarter) {
         int size = values.size();
         return Medians.of(
-                values.subList(quarter * size / QUARTERS, (quarter + 1) * size / QUARTERS),
+                values.subList(
+                        quarter * size / QUARTERS, Math.ceilDiv((quarter + 1) * size, QUARTERS)),
                 Double::doubleValue);
     }
 

@@ -16,6 +16,14 @@ class SeriesTest {
     }
 
     @Test
+    void directoryThatHasJustAppearedHasARow() {
+        var series = new Series("server-1", "MiB in backups");
+        series.add(3);
+
+        assertTrue(series.row().endsWith("| 3.00 | 3.00 | no |"), series::row);
+    }
+
+    @Test
     void steadyRiseIsGrowth() {
         assertTrue(grows(minute -> 100 + minute));
     }

@@ -107,7 +107,7 @@ final class OperationOptions {
                                 return submission;
                             });
         } catch (JsonClient.RejectedException e) {
-            throw e;
+            throw new ConfigException(e.getMessage(), e);
         } catch (IOException e) {
             throw new IOException(
                     e.getMessage()

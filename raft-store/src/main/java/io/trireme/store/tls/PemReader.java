@@ -9,7 +9,6 @@ import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +20,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -59,23 +59,26 @@ public final class PemReader {
      */
     public static List<X509Certificate> certificates(Path file) throws SSLException {
         try {
-            return CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(der(file, "CERTIFICATE")))
-                    .stream()
-                    .map(X509Certificate.class::cast)
-                    .toList();
+            var factory = CertificateFactory.getInstance("X.509");
+            var found = new ArrayList<X509Certificate>();
+            for (byte[] der : blocks(file, "CERTIFICATE")) {
+                found.add(
+                        (X509Certificate)
+                                factory.generateCertificate(new ByteArrayInputStream(der)));
+            }
+            return found;
         } catch (CertificateException e) {
             throw new SSLException(file + " has an unreadable certificate", e);
         }
     }
 
     /**
-     * The private key of a file. Netty's reader would load all of Bouncy Castle's provider.
+     * The first private key of a file. Netty's reader would load all of Bouncy Castle's provider.
      *
      * @throws SSLException if the file cannot be read, or has none
      */
     public static PrivateKey key(Path file) throws SSLException {
-        var encoded = new PKCS8EncodedKeySpec(der(file, "PRIVATE KEY"));
+        var encoded = new PKCS8EncodedKeySpec(blocks(file, "PRIVATE KEY").getFirst());
         var failure = new SSLException(file + " has no readable private key");
         for (String algorithm : List.of("EC", "RSA", "Ed25519")) {
             try {
@@ -87,23 +90,22 @@ public final class PemReader {
         throw failure;
     }
 
-    /** The contents of all blocks of one type, joined. */
-    private static byte[] der(Path file, String type) throws SSLException {
-        var blocks =
-                Pattern.compile("-----BEGIN (?:X509 )?" + type + "-----([^-]*)-----END")
-                        .matcher(text(file));
-        var joined = new ByteArrayOutputStream();
+    /** The contents of the blocks whose label ends with the type. */
+    private static List<byte[]> blocks(Path file, String type) throws SSLException {
+        var block = Pattern.compile("-----BEGIN [A-Z0-9 ]*" + type + "-----([^-]*)-----END");
         try {
-            while (blocks.find()) {
-                joined.writeBytes(Base64.getMimeDecoder().decode(blocks.group(1)));
+            List<byte[]> found =
+                    block.matcher(text(file))
+                            .results()
+                            .map(match -> Base64.getMimeDecoder().decode(match.group(1)))
+                            .toList();
+            if (found.isEmpty()) {
+                throw new SSLException(file + " has no " + type + " block");
             }
+            return found;
         } catch (IllegalArgumentException e) {
             throw new SSLException(file + " has a damaged " + type + " block", e);
         }
-        if (joined.size() == 0) {
-            throw new SSLException(file + " has no " + type + " block");
-        }
-        return joined.toByteArray();
     }
 
     private static String pkcs8(String type, String base64) throws IOException {

@@ -24,12 +24,12 @@ class PemReaderTest {
         String text =
                 "-----BEGIN %s-----\r\n%s\r\n-----END %1$s-----\r\n"
                         .formatted(type, Base64.getMimeEncoder().encodeToString(content));
-        return Files.writeString(directory.resolve("file.pem"), text, UTF_16);
+        return Files.writeString(directory.resolve("file.pem"), text + text, UTF_16);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"EC", "RSA", "Ed25519"})
-    void readsAKeySavedOnWindows(String algorithm) throws Exception {
+    void readsTheFirstKeyOfAFileSavedOnWindows(String algorithm) throws Exception {
         var key = KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
 
         assertEquals(key, PemReader.key(write("PRIVATE KEY", key.getEncoded())));

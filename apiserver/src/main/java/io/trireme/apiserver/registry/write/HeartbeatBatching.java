@@ -17,12 +17,17 @@ final class HeartbeatBatching {
     /** Fewer would rarely meet in a period. */
     private static final int PER_SECOND_MIN = 10;
 
+    /** Each holds a seat of flow control while it waits. More than this go on at once. */
+    private static final int BATCH_MAX = 32;
+
     private final InstantSource clock;
 
     // Guarded by this.
     private long second;
     private int inSecond;
     private int inSecondBefore;
+    private long period;
+    private int inPeriod;
 
     HeartbeatBatching(InstantSource clock) {
         this.clock = clock;
@@ -48,7 +53,9 @@ final class HeartbeatBatching {
             second = now;
         }
         inSecond++;
-        return inSecondBefore < PER_SECOND_MIN
+        inPeriod = millis / PERIOD_MILLIS == period ? inPeriod + 1 : 1;
+        period = millis / PERIOD_MILLIS;
+        return inSecondBefore < PER_SECOND_MIN || inPeriod > BATCH_MAX
                 ? Duration.ZERO
                 : Duration.ofMillis(PERIOD_MILLIS - millis % PERIOD_MILLIS);
     }

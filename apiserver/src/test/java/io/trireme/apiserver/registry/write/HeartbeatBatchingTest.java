@@ -39,6 +39,13 @@ class HeartbeatBatchingTest {
     }
 
     @Test
+    void burstDoesNotTakeAllSeats() {
+        assertEquals(100, arrive(50, 5_000, 2));
+
+        assertEquals(32, LongStream.range(0, 500).filter(_ -> delayAt(7_010) > 0).count());
+    }
+
+    @Test
     void pauseOrClockStepEndsTheWaiting() {
         assertEquals(100, arrive(50, 5_000, 2));
         assertEquals(0, delayAt(9_013));
