@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,6 +20,9 @@ import java.util.Map;
 public final class OperationCost {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Duration SLOW = Duration.ofMillis(500);
+
+    /** The values of one command, by round. */
+    private record Costs(List<Double> seconds, List<Double> pauses, List<Double> violations) {}
 
     private OperationCost() {}
 
@@ -29,43 +33,66 @@ public final class OperationCost {
                         Map.of("command", "restart", "rounds", "3", "runtime", "hollow"));
         int rounds = given.count("rounds");
         String line = given.values().get("command");
-        var durations = new ArrayList<Double>();
-        var pauses = new ArrayList<Double>();
-        var violations = new ArrayList<Double>();
+        var rows = new LinkedHashMap<String, Costs>();
         System.out.println(Machine.describe());
         var root = Files.createTempDirectory(given.folder(), "trireme-operations-");
         try (var cluster = RunningCluster.up(root, 3, 3, given.values().get("runtime"))) {
+            int workloads = 0;
             for (int round = 1; round <= rounds; round++) {
-                cluster.awaitStatus(ClusterState::whole, LIMIT);
-                try (var workload = Workload.start(cluster.endpoints(), "default", "r" + round)) {
-                    long start = System.nanoTime();
-                    for (String command : line.replace("ROUND", "" + round).split(";", -1)) {
-                        String words = command.strip().replaceAll(" +", " ");
-                        System.out.print(cluster.trireme(words, "--yes").requireSuccess().out());
-                    }
-                    durations.add((System.nanoTime() - start) / 1e9);
-                    pauses.add(workload.longestWriteGap(start).toNanos() / 1e9);
-                    printSlowWrites(workload);
-                    List<String> broken = workload.judge().violations();
-                    broken.forEach(System.out::println);
-                    violations.add((double) broken.size());
+                for (String command : line.split(";", -1)) {
+                    String words = command.strip().replaceAll(" +", " ");
+                    Costs costs =
+                            rows.computeIfAbsent(
+                                    words,
+                                    _ ->
+                                            new Costs(
+                                                    new ArrayList<>(),
+                                                    new ArrayList<>(),
+                                                    new ArrayList<>()));
+                    measure(cluster, words.replace("ROUND", "" + round), "w" + ++workloads, costs);
                 }
-                System.out.printf(
-                        Locale.ROOT,
-                        "round %d: %.0f s, longest write pause %.2f s (load %s)%n",
-                        round,
-                        durations.getLast(),
-                        pauses.getLast(),
-                        Machine.load());
             }
             cluster.copyLogs(Path.of("benchmarks/target/operations-logs"));
         }
         System.out.println(Measurement.HEADER);
-        System.out.println(new Measurement("`trireme " + line + "`", "s", 300, durations).row());
-        System.out.println(new Measurement("longest write pause", "s", 1, pauses).row());
-        System.out.println(
-                new Measurement("lost writes, stale reads and watch gaps", "", 1, violations)
-                        .row());
+        rows.forEach(
+                (command, costs) -> {
+                    System.out.println(
+                            new Measurement("`trireme " + command + "`", "s", 300, costs.seconds())
+                                    .row());
+                    System.out.println(
+                            new Measurement("longest write pause", "s", 1, costs.pauses()).row());
+                    System.out.println(
+                            new Measurement(
+                                            "lost writes, stale reads and watch gaps",
+                                            "",
+                                            1,
+                                            costs.violations())
+                                    .row());
+                });
+    }
+
+    /** Each command has new clients, because the one before may have replaced their certificate. */
+    private static void measure(RunningCluster cluster, String command, String name, Costs costs)
+            throws IOException, InterruptedException {
+        cluster.awaitStatus(ClusterState::whole, LIMIT);
+        try (var workload = Workload.start(cluster.endpoints(), "default", name)) {
+            long start = System.nanoTime();
+            System.out.print(cluster.trireme(command, "--yes").requireSuccess().out());
+            costs.seconds().add((System.nanoTime() - start) / 1e9);
+            costs.pauses().add(workload.longestWriteGap(start).toNanos() / 1e9);
+            printSlowWrites(workload);
+            List<String> broken = workload.judge().violations();
+            broken.forEach(System.out::println);
+            costs.violations().add((double) broken.size());
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "%s: %.0f s, longest write pause %.2f s (load %s)%n",
+                command,
+                costs.seconds().getLast(),
+                costs.pauses().getLast(),
+                Machine.load());
     }
 
     /** With the time of day, to be found in the servers' logs. */

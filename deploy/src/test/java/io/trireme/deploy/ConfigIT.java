@@ -211,7 +211,7 @@ final class ConfigIT {
     private void unsets() {
         assertHas("becomes 8 (default)", run(0, "config", "unset", "backup-retention", "--yes"));
         assertEquals(8, cluster.configuration(names.getLast()).backups().retention());
-        assertHas("is no cluster setting", run(0, "config", "unset", "backup-retention"));
+        assertHas("is not set for the cluster", run(0, "config", "unset", "backup-retention"));
     }
 
     private void serverWithoutACopyTakesTheStores() throws Exception {

@@ -66,14 +66,14 @@ final class CaRotationIT {
 
             assertPrints("CA rotation: finished", rotate(cluster).requireSuccess());
 
+            old.run("get", "nodes").requireSuccess();
+            assertEquals(200, status(cluster, token));
             assertPrints("rotate-ca --finish", cluster.trireme("certificates status"));
             assertPrints("rotate-ca --finish", cluster.trireme("status"));
             assertEquals(2, published(admin).size());
             await().atMost(LIMIT)
                     .untilAsserted(
                             () -> {
-                                old.run("get", "nodes").requireSuccess();
-                                assertEquals(200, status(cluster, token));
                                 Result report = admin.run("get", "--raw=/trireme/v1/rotation");
                                 assertPrints("kubernetes-admin", report);
                                 assertPrints("system:serviceaccount:default:default", report);

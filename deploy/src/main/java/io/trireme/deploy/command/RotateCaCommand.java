@@ -57,6 +57,8 @@ final class RotateCaCommand implements Callable<Integer> {
         int exitCode = operation.run(cluster, RotationPlans.KIND, parameters);
         if (exitCode == 0 && operation.waitsForEnd()) {
             print(report(cluster).nodeLines());
+            // Otherwise the servers could miss what the operator does next with an old certificate.
+            Thread.sleep(RotationReport.RECORDING_DELAY);
             print(
                     List.of(
                             "Give users new kubeconfigs, and restart pods that read their token only once. Then run `%s`."

@@ -77,10 +77,11 @@ final class UpgradeApplyCommand implements Callable<Integer> {
         if (!Files.isDirectory(source)) {
             return apply(source, PackageInfo.verify(source, sha256));
         }
-        if (parent.cluster().serverFile().isPresent() || sha256.isPresent()) {
-            throw new ConfigException(
-                    source
-                            + " is a directory; only a local cluster takes one, and without --sha256");
+        if (parent.cluster().serverFile().isPresent()) {
+            throw new ConfigException(source + " is a directory; only a local cluster takes one");
+        }
+        if (sha256.isPresent()) {
+            throw new ConfigException(source + " is a directory; leave out --sha256");
         }
         Path packed = Files.createTempFile(parent.cluster().local().folder(), "build-", ".tar");
         packed.toFile().deleteOnExit();

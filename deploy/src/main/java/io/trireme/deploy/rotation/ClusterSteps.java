@@ -23,9 +23,6 @@ record ClusterSteps(CaRotation.Parts parts, RotationStore store) {
     /** After this, the rotation goes on without a node, which the report then names. */
     private static final Duration RENEWAL_LIMIT = Duration.ofMinutes(3);
 
-    /** The watching command and the runners poll with the old admin certificate until the end. */
-    private static final Duration LAST_POLLS = Duration.ofSeconds(5);
-
     private static final int NAMED_MAX = 5;
 
     void publish(Attempt attempt) throws IOException, InterruptedException {
@@ -66,7 +63,11 @@ record ClusterSteps(CaRotation.Parts parts, RotationStore store) {
 
     void beginCounting(Attempt attempt) throws IOException {
         requireSameServers(attempt);
-        Instant since = parts.clock().instant().plus(LAST_POLLS).truncatedTo(ChronoUnit.SECONDS);
+        Instant since =
+                parts.clock()
+                        .instant()
+                        .plus(RotationReport.RECORDING_DELAY)
+                        .truncatedTo(ChronoUnit.SECONDS);
         store.putPending(new RotationStore.Pending(keys().bundle().signerPem(), since));
     }
 
@@ -76,7 +77,7 @@ record ClusterSteps(CaRotation.Parts parts, RotationStore store) {
         PublishedKeys objects = objects(attempt);
         objects.reissueAccountTokens(keys().trust(true).tokenKeyId());
         if (pending.isPresent()) {
-            objects.revokeJoinTokens(pending.get().since().minus(LAST_POLLS));
+            objects.revokeJoinTokens(pending.get().since().minus(RotationReport.RECORDING_DELAY));
         }
     }
 

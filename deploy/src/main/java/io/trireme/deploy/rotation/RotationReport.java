@@ -1,5 +1,6 @@
 package io.trireme.deploy.rotation;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,13 @@ public record RotationReport(
         List<String> pods,
         int podCount) {
     public static final String PATH = "/trireme/v1/rotation";
+
+    /**
+     * From the rotation's last step to {@code since}. The watching command and the runners poll
+     * with the old admin certificate until the end.
+     */
+    public static final Duration RECORDING_DELAY = Duration.ofSeconds(5);
+
     static final RotationReport NONE =
             new RotationReport(Optional.empty(), List.of(), false, List.of(), List.of(), 0);
 

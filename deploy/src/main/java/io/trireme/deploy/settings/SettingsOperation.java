@@ -51,7 +51,9 @@ public record SettingsOperation(SettingsFollower follower, Reports reports, Inst
         var notes = new ArrayList<String>();
         for (String key : change.unset()) {
             if (!keys.contains(key)) {
-                notes.add("%s is no cluster setting; it is %s.".formatted(key, view.describe(key)));
+                notes.add(
+                        "%s is not set for the cluster; it is %s."
+                                .formatted(key, view.describe(key)));
             }
         }
         boolean live = true;
