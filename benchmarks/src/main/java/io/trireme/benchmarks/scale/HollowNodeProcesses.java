@@ -74,9 +74,13 @@ final class HollowNodeProcesses implements AutoCloseable {
     }
 
     private void startProcess(int from, int to) throws IOException {
+        // Linux may share the cores by session, and each server has its own.
         var command =
                 new ArrayList<>(
-                        List.of(TriremeScript.require().script().toString(), "hollow-nodes"));
+                        List.of(
+                                "setsid",
+                                TriremeScript.require().script().toString(),
+                                "hollow-nodes"));
         controlPlane.apiServers().forEach(server -> command.add("--server=" + server));
         command.add("--pki-dir=" + controlPlane.pki());
         command.add("--first-index=" + from % INDEXES);

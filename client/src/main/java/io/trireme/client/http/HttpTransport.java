@@ -23,8 +23,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 
 import javax.net.ssl.SSLHandshakeException;
 
@@ -49,7 +48,7 @@ public final class HttpTransport implements ApiTransport {
 
     private final HttpTransportConfig config;
     private final ServerChoice choice;
-    private final ExecutorService callbacks;
+
     private final HttpClient client;
 
     /** The open streams and the authority of each one's server; empty with only one server. */
@@ -65,11 +64,22 @@ public final class HttpTransport implements ApiTransport {
      *     busy cluster need more.
      */
     public HttpTransport(HttpTransportConfig config, Duration patience) {
+        this(config, patience, task -> Thread.ofVirtual().name("http-client").start(task));
+    }
+
+    /**
+     * A transport for a process that has thousands. It handles responses on its own selector
+     * thread. A virtual thread for each step would cost more, and their scheduler is not fair: in a
+     * saturated process, it leaves those of some connections waiting until they time out.
+     */
+    public static HttpTransport oneOfMany(HttpTransportConfig config, Duration patience) {
+        return new HttpTransport(config, patience, Runnable::run);
+    }
+
+    private HttpTransport(HttpTransportConfig config, Duration patience, Executor callbacks) {
         this.config = requireNonNull(config, "config");
         this.choice = new ServerChoice(config.servers().size(), patience);
-        this.callbacks =
-                Executors.newThreadPerTaskExecutor(
-                        Thread.ofVirtual().name("http-client-", 0).factory());
+
         this.client =
                 HttpClient.newBuilder()
                         .sslContext(config.tls())
@@ -207,6 +217,5 @@ public final class HttpTransport implements ApiTransport {
     @Override
     public void close() {
         client.shutdownNow();
-        callbacks.shutdown();
     }
 }

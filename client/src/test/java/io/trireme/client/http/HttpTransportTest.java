@@ -20,11 +20,14 @@ import io.trireme.client.ApiCall;
 import io.trireme.client.ApiUnreachableException;
 import io.trireme.client.tls.TlsContexts;
 
+import jdk.management.VirtualThreadSchedulerMXBean;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -36,6 +39,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
@@ -59,7 +63,43 @@ class HttpTransportTest {
         transport = new HttpTransport(config(uri()));
     }
 
+    @Test
+    void oneOfManyGetsResponsesWhileEveryCarrierThreadIsBusy() throws Exception {
+        server.stop(0);
+        server = open(Runnable::run);
+        server.createContext(
+                "/",
+                exchange -> {
+                    exchange.sendResponseHeaders(204, -1);
+                    exchange.close();
+                });
+        int carriers =
+                ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class)
+                        .getParallelism();
+        var busy = new CountDownLatch(carriers);
+        for (int i = 0; i < carriers; i++) {
+            threads.execute(
+                    () -> {
+                        busy.countDown();
+                        while (over.getCount() > 0) {
+                            Thread.onSpinWait();
+                        }
+                    });
+        }
+        busy.await();
+
+        try (var many = HttpTransport.oneOfMany(config(uri()), Duration.ofSeconds(10))) {
+            assertEquals(204, many.call(ApiCall.get("/")).status());
+        } finally {
+            over.countDown();
+        }
+    }
+
     private HttpsServer open() throws IOException {
+        return open(threads);
+    }
+
+    private HttpsServer open(Executor handlers) throws IOException {
         var server =
                 HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(
@@ -71,7 +111,7 @@ class HttpTransportTest {
                         parameters.setSSLParameters(wanted);
                     }
                 });
-        server.setExecutor(threads);
+        server.setExecutor(handlers);
         server.start();
         return server;
     }

@@ -5,9 +5,9 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * The number of a server's carrier threads. Virtual threads are not preempted, so on two cores two
- * long computations would delay every request, {@code /readyz} too. With more carriers than cores,
- * the kernel shares the time between them.
+ * The number of carrier threads of a server, or of hollow nodes. Virtual threads are not preempted,
+ * so on two cores two long computations would delay every request, {@code /readyz} too. With more
+ * carriers than cores, the kernel shares the time between them.
  */
 final class CarrierThreads {
     private static final int COUNT_MIN = 8;

@@ -60,7 +60,7 @@ record ServerSpread(List<URI> ready, List<URI> all) {
      * open one.
      */
     HttpTransport connect(int node, SSLContext tls) throws InterruptedException {
-        var transport = new HttpTransport(HttpTransportConfig.of(order(node), tls), PATIENCE);
+        var transport = HttpTransport.oneOfMany(HttpTransportConfig.of(order(node), tls), PATIENCE);
         var _ = isReady(transport);
         return transport;
     }
