@@ -223,9 +223,10 @@ class HttpTransportTest {
                     exchange.getResponseBody().flush();
                     awaitOver();
                 });
-        try (var hasty = hasty()) {
-            // On a busy machine the limit may be over before the server is reached.
-            await().until(
+        try (var hasty = hasty(Duration.ofSeconds(2))) {
+            // The limit includes the handshake, which may take longer on a busy machine.
+            await().atMost(Duration.ofMinutes(1))
+                    .until(
                             () ->
                                     assertThrows(
                                                     ApiUnreachableException.class,
@@ -259,8 +260,12 @@ class HttpTransportTest {
     }
 
     private HttpTransport hasty() {
+        return hasty(Duration.ofMillis(300));
+    }
+
+    private HttpTransport hasty(Duration callLimit) {
         var limit = Duration.ofSeconds(5);
-        return new HttpTransport(config(uri()).withLimits(limit, Duration.ofMillis(300), limit));
+        return new HttpTransport(config(uri()).withLimits(limit, callLimit, limit));
     }
 
     @Test
