@@ -80,8 +80,7 @@ final class PackageInfoTest {
     @ParameterizedTest
     @EnumSource(PackageFormat.class)
     void packageOfAnEarlierReleaseIsRejected(PackageFormat format) throws Exception {
-        assertRejected(
-                "0.3.0 or later", create(format, "rm root/opt/trireme/lib/build.properties"));
+        assertRejected("before 0.3.0", create(format, "rm root/opt/trireme/lib/build.properties"));
     }
 
     @Test
