@@ -1,14 +1,16 @@
 package io.trireme.client.json;
 
-import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
+import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 
-/** A field of a model that can be set, whatever its type. */
-record ModelField(MethodHandle getter, MethodHandle setter) {
+/**
+ * A field of a model that can be set, whatever its type. Unlike a method handle, a {@link
+ * VarHandle} makes the JVM generate and compile no class for each field.
+ */
+record ModelField(VarHandle handle) {
     private static final ClassValue<ModelField[]> FIELDS =
             new ClassValue<>() {
                 @Override
@@ -32,7 +34,7 @@ record ModelField(MethodHandle getter, MethodHandle setter) {
                     if (!Modifier.isStatic(field.getModifiers())
                             && !Modifier.isFinal(field.getModifiers())
                             && !field.getType().isPrimitive()) {
-                        fields.add(of(lookup, field));
+                        fields.add(new ModelField(lookup.unreflectVarHandle(field)));
                     }
                 }
             }
@@ -42,30 +44,11 @@ record ModelField(MethodHandle getter, MethodHandle setter) {
         return fields.toArray(ModelField[]::new);
     }
 
-    /** With types that any field can be called by, as an exact call is the fastest. */
-    private static ModelField of(MethodHandles.Lookup lookup, Field field)
-            throws IllegalAccessException {
-        return new ModelField(
-                lookup.unreflectGetter(field)
-                        .asType(MethodType.methodType(Object.class, Object.class)),
-                lookup.unreflectSetter(field)
-                        .asType(MethodType.methodType(void.class, Object.class, Object.class)));
-    }
-
     Object get(Object model) {
-        try {
-            return (Object) getter.invokeExact(model);
-        } catch (Throwable e) {
-            throw new IllegalStateException(
-                    "a field of " + model.getClass() + " cannot be read", e);
-        }
+        return handle.get(model);
     }
 
     void set(Object model, Object value) {
-        try {
-            setter.invokeExact(model, value);
-        } catch (Throwable e) {
-            throw new IllegalStateException("a field of " + model.getClass() + " cannot be set", e);
-        }
+        handle.set(model, value);
     }
 }
