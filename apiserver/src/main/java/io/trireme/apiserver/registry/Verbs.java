@@ -170,8 +170,10 @@ final class Verbs {
 
     Optional<StoredObject> read(Resource resource, RequestInfo info, String version)
             throws InterruptedException {
+        String path = resource.path(info.namespace(), info.name());
         if (version.isEmpty()) {
-            return storage.read(resource.key(info.namespace(), info.name()));
+            return storage.read(resource.key(info.namespace(), info.name()))
+                    .map(object -> new StoredObject(object.body(), object.revision(), path));
         }
         try {
             listing.awaitRevision(ListOptions.parseVersion(version));
@@ -182,10 +184,7 @@ final class Verbs {
                             + ": "
                             + e.getMessage());
         }
-        return resource.cache()
-                .find(resource.path(info.namespace(), info.name()))
-                .map(StoredObject::of)
-                .flatMap(StoredObject::findLoaded);
+        return resource.cache().find(path).map(StoredObject::of).flatMap(StoredObject::findLoaded);
     }
 
     private ApiReply create(

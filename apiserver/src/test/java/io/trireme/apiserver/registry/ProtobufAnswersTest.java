@@ -64,6 +64,27 @@ final class ProtobufAnswersTest {
     }
 
     @Test
+    void aRepeatedGetShowsEachChange() throws InterruptedException {
+        String changed = "{\"metadata\":{\"name\":\"a\"},\"data\":{\"k\":\"changed\"}}";
+        String other = "{\"metadata\":{\"name\":\"a\"},\"data\":{\"k\":\"other\"}}";
+        assertEquals("v", valueInProtobuf());
+        assertEquals("v", valueInProtobuf());
+
+        assertEquals(200, registry.call("PUT", MAPS + "/a", changed).status());
+        assertEquals("changed", valueInProtobuf());
+
+        assertEquals(200, registry.call("DELETE", MAPS + "/a", "").status());
+        assertEquals(404, get(MAPS + "/a", PROTOBUF).status());
+
+        assertEquals(201, registry.call("POST", MAPS, other).status());
+        assertEquals("other", valueInProtobuf());
+    }
+
+    private String valueInProtobuf() throws InterruptedException {
+        return ProtobufBodies.object(get(MAPS + "/a", PROTOBUF).bytes()).at("/data/k").asString();
+    }
+
+    @Test
     void whatKubectlSendsIsCreatedAndAnsweredInItsForm() throws InterruptedException {
         var created =
                 registry.call(

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * The encoded forms that a server holds, so that those who want the same share it: of events for
- * their watchers, of objects for lists. Both take from one budget. What was made first goes first,
+ * their watchers, of objects for reads. Both take from one budget. What was made first goes first,
  * and is made again for who comes later; nothing is held of what nobody asked for.
  */
 public final class Encodings {

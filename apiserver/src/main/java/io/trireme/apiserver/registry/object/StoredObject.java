@@ -18,8 +18,8 @@ import java.util.Optional;
 /**
  * An object with the revision that wrote it; revision zero for one that was not written (dry run).
  *
- * @param path the object's part of its key, if it is one of a list, whose encodings are worth
- *     keeping; else empty
+ * @param path the object's part of its key, if it was read or listed, so that its encodings are
+ *     worth keeping; else empty
  */
 public record StoredObject(ObjectBody body, Revision revision, String path) {
     /** The size of the objects that are parsed and converted together. */

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  */
 record KeptForm(ReplyForm.Shape shape, ResourceDefinition definition) {
     /**
-     * A listed object's bytes, made once for all who ask before its next change.
+     * A stored object's bytes, made once for all who ask before its next change.
      *
      * @param encoder makes them of nothing but the object, the shape and the definition
      */
