@@ -132,7 +132,8 @@ public final class WholeSystem {
                     pause(IDLE);
                     long fault = System.nanoTime();
                     for (String server : cluster.servers()) {
-                        cluster.kill(server);
+                        // Without waiting for its exit, which Java notices seconds late.
+                        cluster.process(server).destroyForcibly();
                     }
                     cluster.restart();
                     long ready = System.nanoTime();
