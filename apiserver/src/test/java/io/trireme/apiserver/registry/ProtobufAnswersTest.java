@@ -5,10 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.api.GroupVersionKind;
 import io.trireme.api.codec.protobuf.Envelope;
 import io.trireme.api.codec.protobuf.ObjectMessage;
 import io.trireme.apiserver.ApiReply;
 import io.trireme.apiserver.HttpHeaders;
+import io.trireme.apiserver.registry.object.Undecryptable;
+import io.trireme.store.AnswerSpace;
+import io.trireme.store.Bytes;
+import io.trireme.store.KeyValue;
+import io.trireme.store.RangeOutcome;
+import io.trireme.store.RangeRequest;
+import io.trireme.store.Transaction;
+import io.trireme.store.memory.ForwardingStore;
+import io.trireme.store.memory.InMemoryStore;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Objects go in and out in protobuf and are those that JSON shows. */
 final class ProtobufAnswersTest {
@@ -78,6 +89,57 @@ final class ProtobufAnswersTest {
 
         assertEquals(201, registry.call("POST", MAPS, other).status());
         assertEquals("other", valueInProtobuf());
+    }
+
+    @Test
+    void placeholderIsNotServedOnceTheObjectDecrypts() throws InterruptedException {
+        Bytes key = Bytes.utf8("/registry/core/configmaps/default/a");
+        var stored = (RangeOutcome.Found) registry.store().range(RangeRequest.of(key));
+        Bytes plain = stored.entries().getFirst().value();
+        var keyIsBack = new AtomicBoolean();
+        var store =
+                new ForwardingStore(new InMemoryStore()) {
+                    @Override
+                    public RangeOutcome range(RangeRequest request, AnswerSpace space) {
+                        var outcome = super.range(request, space);
+                        if (!keyIsBack.get() || !(outcome instanceof RangeOutcome.Found found)) {
+                            return outcome;
+                        }
+                        var entries =
+                                found.entries().stream()
+                                        .map(
+                                                entry ->
+                                                        entry.key().equals(key)
+                                                                ? new KeyValue(
+                                                                        key,
+                                                                        plain,
+                                                                        entry.created(),
+                                                                        entry.modified(),
+                                                                        entry.version())
+                                                                : entry)
+                                        .toList();
+                        return new RangeOutcome.Found(
+                                entries,
+                                found.more(),
+                                found.count(),
+                                found.revision(),
+                                found.present());
+                    }
+                };
+        byte[] placeholder =
+                Undecryptable.placeholder(
+                        new GroupVersionKind("", "v1", "ConfigMap"), "default", "a");
+        store.commit(Transaction.put(key, Bytes.wrap(placeholder)));
+
+        try (store;
+                var server = TestRegistry.over(store)) {
+            assertEquals(200, server.call("GET", MAPS, ACCEPT, "").status());
+            assertEquals(500, server.call("GET", MAPS + "/a", ACCEPT, "").status());
+            keyIsBack.set(true);
+
+            var read = ProtobufBodies.object(server.call("GET", MAPS + "/a", ACCEPT, "").bytes());
+            assertEquals("v", read.at("/data/k").asString(""), read::toString);
+        }
     }
 
     private String valueInProtobuf() throws InterruptedException {

@@ -4,17 +4,16 @@ import io.trireme.store.Revision;
 
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SequencedMap;
-import java.util.function.Supplier;
 
 /**
- * The encoded forms that a server holds, so that those who want the same share it: of events for
- * their watchers, of objects for reads. Both take from one budget. What was made first goes first,
- * and is made again for who comes later; nothing is held of what nobody asked for.
+ * A server's cache of encoded events and objects, which watchers and reads share. Both count
+ * against one budget. An entry is added on first use, and the oldest is evicted first.
  */
 public final class Encodings {
-    /** Watchers take events soon. The last one made stays however large it is. */
+    /** Watchers take events soon. The newest stays however large it is. */
     static final int EVENT_BYTES_MAX = 8 << 20;
 
     /** The approximate cost of an entry, without its bytes. */
@@ -63,36 +62,31 @@ public final class Encodings {
     }
 
     /**
-     * An object's bytes in a form: those of the last time, unless it was written since.
+     * The encoding of an object at exactly this revision, if it is cached.
      *
      * @param form equal for objects of one resource that are encoded in the same way
-     * @param path tells the object among those of its resource
+     * @param path identifies the object within its resource
      */
-    public byte[] of(Object form, String path, Revision revision, Supplier<byte[]> encoder) {
-        var key = new Key(form, path);
-        synchronized (this) {
-            var known = objects.get(key);
-            if (known != null && known.revision().equals(revision)) {
-                return known.bytes();
-            }
-        }
-        byte[] made = encoder.get();
-        hold(key, new OfObject(revision, made));
-        return made;
+    public synchronized Optional<byte[]> find(Object form, String path, Revision revision) {
+        return Optional.ofNullable(objects.get(new Key(form, path)))
+                .filter(known -> known.revision().equals(revision))
+                .map(OfObject::bytes);
     }
 
-    private synchronized void hold(Key key, OfObject made) {
+    /** Caches an object's encoding, unless that of a later revision is cached. */
+    public synchronized void put(Object form, String path, Revision revision, byte[] bytes) {
+        var key = new Key(form, path);
+        var entry = new OfObject(revision, bytes);
         var known = objects.get(key);
-        if (known != null && known.revision().isAfter(made.revision())) {
-            // Who reads the past does not take the present from the others.
+        if (known != null && known.revision().isAfter(revision)) {
             return;
         }
         if (known != null) {
             objects.remove(key);
             objectBytes -= known.sizeBytes();
         }
-        objects.put(key, made);
-        objectBytes += made.sizeBytes();
+        objects.put(key, entry);
+        objectBytes += entry.sizeBytes();
         makeRoom();
     }
 

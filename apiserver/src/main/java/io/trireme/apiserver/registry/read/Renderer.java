@@ -77,7 +77,7 @@ public final class Renderer {
                 resource,
                 form.shape(),
                 object,
-                () -> ProtobufForms.content(tree(form, served(object), false)));
+                loaded -> ProtobufForms.content(tree(form, served(loaded), false)));
     }
 
     private ObjectNode served(StoredObject object) {
@@ -232,7 +232,7 @@ public final class Renderer {
     }
 
     private void appendRow(ReplyForm form, StoredObject object, ByteArrayOutputStream out) {
-        byte[] row = KeptForm.of(resource, form.shape(), object, () -> rowText(object));
+        byte[] row = KeptForm.of(resource, form.shape(), object, this::rowText);
         RowText.append(row, clock.now(), out);
         out.writeBytes(",\"object\":".getBytes(UTF_8));
         switch (form.include()) {

@@ -16,7 +16,15 @@ final class EncodingsTest {
     private final Encodings encodings = new Encodings(10_000);
 
     private byte[] encoded(String form, String path, long revision) {
-        return encodings.of(form, path, new Revision(revision), () -> new byte[2_000]);
+        var at = new Revision(revision);
+        return encodings
+                .find(form, path, at)
+                .orElseGet(
+                        () -> {
+                            byte[] encoded = new byte[2_000];
+                            encodings.put(form, path, at, encoded);
+                            return encoded;
+                        });
     }
 
     @Test
