@@ -80,7 +80,7 @@ public final class PemReader {
     public static PrivateKey key(Path file) throws SSLException {
         var encoded = new PKCS8EncodedKeySpec(blocks(file, "PRIVATE KEY").getFirst());
         var failure = new SSLException(file + " has no readable private key");
-        for (String algorithm : List.of("EC", "RSA", "Ed25519")) {
+        for (String algorithm : List.of("EC", "RSA", "EdDSA", "RSASSA-PSS")) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(encoded);
             } catch (GeneralSecurityException e) {

@@ -28,7 +28,7 @@ class PemReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"EC", "RSA", "Ed25519"})
+    @ValueSource(strings = {"EC", "RSA", "Ed25519", "Ed448", "RSASSA-PSS"})
     void readsTheFirstKeyOfAFileSavedOnWindows(String algorithm) throws Exception {
         var key = KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
 
