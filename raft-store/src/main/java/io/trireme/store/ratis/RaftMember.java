@@ -57,6 +57,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -82,6 +83,7 @@ final class RaftMember implements AutoCloseable {
     private final PeerReports reports;
     private final LeaderHistory history;
     private final HealthMonitor monitor;
+    private final AtomicBoolean joining;
 
     private RaftMember(OwnDivision own, MemberStart start, RpcParts rpc, AutoCloseable metrics) {
         this.own = own;
@@ -110,6 +112,7 @@ final class RaftMember implements AutoCloseable {
         this.members = new ReplicatedMembers(admin, channel, status::peers, versions, timeouts);
         this.leadership = new Leadership(own, status, client, rpc.monitor()::excludes);
         this.monitor = rpc.monitor();
+        this.joining = rpc.joining();
     }
 
     /**
@@ -189,6 +192,7 @@ final class RaftMember implements AutoCloseable {
 
     /** From now on, this member is in its group, with an empty log. */
     void join() throws IOException {
+        joining.set(true);
         try {
             RaftClientReply reply =
                     server.groupManagement(
@@ -206,6 +210,8 @@ final class RaftMember implements AutoCloseable {
             LOG.atInfo().addKeyValue("member", server.getId()).log("Raft member started");
         } catch (IOException e) {
             throw StartFailure.explain(start.config(), start.folder(), e);
+        } finally {
+            joining.set(false);
         }
     }
 

@@ -19,6 +19,7 @@ import io.trireme.store.ratis.transport.PeerTls;
 
 import org.apache.ratis.conf.Parameters;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import javax.net.ssl.SSLException;
@@ -26,6 +27,8 @@ import javax.net.ssl.SSLException;
 /**
  * The parts of a member that have to do with calls of other members, or to them. Ratis makes its
  * transport by name, so they reach that as {@link #parameters}.
+ *
+ * @param joining set while Ratis adds this member to its group
  */
 public record RpcParts(
         StoreConfig config,
@@ -40,6 +43,7 @@ public record RpcParts(
         PeerReports reports,
         LeaderHistory history,
         HealthMonitor monitor,
+        AtomicBoolean joining,
         StoreMetrics metrics) {
     private static final String KEY = RpcParts.class.getName();
 
@@ -74,6 +78,7 @@ public record RpcParts(
                 new PeerReports(config, tls, version),
                 history,
                 new HealthMonitor(config, tls, metrics.logProgress(), history, leaderLoss),
+                new AtomicBoolean(),
                 metrics);
     }
 

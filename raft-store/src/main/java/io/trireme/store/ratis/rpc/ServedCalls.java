@@ -24,6 +24,7 @@ import org.apache.ratis.protocol.GroupListReply;
 import org.apache.ratis.protocol.GroupListRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
@@ -70,6 +71,10 @@ final class ServedCalls {
     private CompletableFuture<AppendEntriesReplyProto> appendEntries(
             AppendEntriesRequestProto request) throws IOException {
         requireAddressee(request.getServerRequest());
+        // Ratis has a role before its start is complete, and would log an error for each request.
+        if (parts.joining().get()) {
+            throw new ServerNotReadyException(server.getId() + " is still starting");
+        }
         requireEligible(request.getServerRequest(), request.getLeaderTerm());
         leader = request.getServerRequest().getRequestorId();
         return guard.appendEntries(request).thenApply(this::recordContact);
