@@ -56,7 +56,6 @@
                 <argument>./trireme</argument>
                 <argument>${maven.multiModuleProjectDirectory}/deploy/target/dist/aot</argument>
                 <argument>${project.build.directory}/aot-caches.log</argument>
-                <argument>1</argument>
               </arguments>
             </configuration>
           </execution>
