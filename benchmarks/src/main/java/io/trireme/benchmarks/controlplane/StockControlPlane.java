@@ -187,7 +187,13 @@ public final class StockControlPlane implements MeasuredControlPlane {
                 .formatted(server);
     }
 
-    private void run(String name, List<String> command) throws IOException {
+    /**
+     * Each program gets a session, as Trireme's servers do. Linux's autogroups share CPU time among
+     * sessions, so the client must not be in theirs.
+     */
+    private void run(String name, List<String> program) throws IOException {
+        var command = new ArrayList<>(List.of("setsid"));
+        command.addAll(program);
         processes.put(
                 name,
                 new ProcessBuilder(command)

@@ -19,7 +19,6 @@ import java.util.concurrent.ExecutionException;
 /** The comparison with Kubernetes. Its arguments and method are in benchmarks/README.md. */
 public final class BesideKubernetes implements AutoCloseable {
     private static final Duration FIRST_LOAD = Duration.ofSeconds(10);
-    private static final Duration COLD_AGE = Duration.ofSeconds(30);
     private static final Map<String, String> DEFAULTS =
             Map.ofEntries(
                     Map.entry("programs", "target/kubernetes/bin"),
@@ -164,8 +163,6 @@ public final class BesideKubernetes implements AutoCloseable {
             cold.fail(Row.CONFIGMAP_PROTOBUF, side);
             print(label, side, "first 10 s: FAILED: " + e);
         }
-        // A negative duration does not sleep.
-        Thread.sleep(COLD_AGE.minus(since(launched)));
         print(label, side, "the rows begin " + since(launched).toSeconds() + " s after the start");
         round(Set.of(side), List.copyOf(rows), label, cold);
     }
@@ -219,7 +216,7 @@ public final class BesideKubernetes implements AutoCloseable {
     }
 
     private void printTables() {
-        System.out.println("\nFrom 30 s after the start:\n\n" + cold.table(rows, sizes));
+        System.out.println("\nCold:\n\n" + cold.table(rows, sizes));
         System.out.println("\nWarm:\n\n" + warm.table(rows, sizes));
         System.out.println("\n" + starts.table(warm));
         System.out.println("\n" + idleCost.table());

@@ -13,9 +13,9 @@ import io.trireme.client.PatchType;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 /**
  * Measures Kubernetes' SLOs. Ten users start each second, however slow the servers are. Each
@@ -44,10 +44,10 @@ final class ApiProbe {
         this.step = step;
     }
 
-    /** A user stops at its first failed call. The first failure is printed. */
+    /** A user stops at its first failed call, and so do the lists. The first failure is printed. */
     static StepResult.Latencies measure(
             MeasuredControlPlane controlPlane, ApiClients clients, Step step, Duration length)
-            throws InterruptedException, ExecutionException {
+            throws InterruptedException {
         var probe = new ApiProbe(clients, step);
         var users = new ArrayList<Future<Void>>();
         clients.connect();
@@ -69,7 +69,10 @@ final class ApiProbe {
                                 }));
             }
         }
-        var failed = users.stream().filter(user -> user.state() == Future.State.FAILED).toList();
+        var failed =
+                Stream.concat(users.stream(), Stream.of(lists))
+                        .filter(calls -> calls.state() == Future.State.FAILED)
+                        .toList();
         if (!failed.isEmpty()) {
             System.out.println("a call failed: " + failed.getFirst().exceptionNow());
         }
@@ -77,7 +80,7 @@ final class ApiProbe {
                 probe.mutating.millis(0.99),
                 probe.reads.millis(0.99),
                 probe.startups.millis(0.99),
-                lists.get(),
+                lists.state() == Future.State.FAILED ? Double.NaN : lists.resultNow(),
                 failed.size());
     }
 

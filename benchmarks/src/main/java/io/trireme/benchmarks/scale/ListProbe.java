@@ -15,7 +15,10 @@ final class ListProbe {
 
     private ListProbe() {}
 
-    /** Returns the milliseconds of the slowest list. A failed list throws. */
+    /**
+     * Returns the milliseconds of the slowest list, after at least one of each. A failed list
+     * throws.
+     */
     static double slowest(MeasuredControlPlane controlPlane, Step step, Duration length)
             throws IOException, InterruptedException {
         var paths =
@@ -28,7 +31,7 @@ final class ListProbe {
         long end = System.nanoTime() + length.toNanos();
         double slowest = 0;
         try (var connections = HttpConnections.open(controlPlane, servers, Protocol.PROTOBUF)) {
-            for (int i = 0; System.nanoTime() - end < 0; i++) {
+            for (int i = 0; i < paths.size() || System.nanoTime() - end < 0; i++) {
                 var list =
                         ListTimes.take(
                                 connections,

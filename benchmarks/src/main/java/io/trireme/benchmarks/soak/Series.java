@@ -13,9 +13,9 @@ final class Series {
             Markdown.header(
                     "process", "quantity", "1st quarter", "2nd", "3rd", "4th", "max", "grows");
 
-    private static final double GROWTH_MAX = 1.1;
+    private static final double GROWTH_MAX = 1.03;
 
-    /** Small quantities vary by more than a tenth. */
+    /** Small quantities vary by more than that. */
     private static final double SLACK = 2;
 
     private final String process;

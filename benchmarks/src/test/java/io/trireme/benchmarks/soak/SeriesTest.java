@@ -26,6 +26,7 @@ class SeriesTest {
     @Test
     void steadyRiseIsGrowth() {
         assertTrue(grows(minute -> 100 + minute));
+        assertTrue(grows(minute -> 500 + minute));
     }
 
     @Test
