@@ -27,6 +27,10 @@ final class Checkpoints {
     private static final int WRITERS = 2;
 
     private static final int KEYS = 100;
+
+    /** Each of a writer's puts is in another entry, so fewer than this make a checkpoint due. */
+    private static final int PUTS_MAX = 25_000;
+
     private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
 
     private Checkpoints() {}
@@ -40,15 +44,14 @@ final class Checkpoints {
     }
 
     /** Writes on all members, which must run, until each has made one. */
-    static void writeUntilAllHaveOne(StoreCluster cluster, Duration limit)
+    static void writeUntilAllHaveOne(StoreCluster cluster)
             throws InterruptedException, ExecutionException {
-        long deadline = System.nanoTime() + limit.toNanos();
         try (var writers = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> running = new ArrayList<>();
             for (String server : cluster.servers()) {
                 for (int i = 0; i < WRITERS; i++) {
                     String prefix = "/checkpoints/" + server + "/" + i + "/";
-                    running.add(writers.submit(() -> write(cluster, server, prefix, deadline)));
+                    running.add(writers.submit(() -> write(cluster, server, prefix)));
                 }
             }
             for (Future<?> writer : running) {
@@ -57,14 +60,14 @@ final class Checkpoints {
         }
     }
 
-    private static Void write(StoreCluster cluster, String server, String prefix, long deadline)
+    private static Void write(StoreCluster cluster, String server, String prefix)
             throws InterruptedException {
         try (var connection = EtcdConnection.open(cluster.access(), server)) {
             if (!connection.awaitReady(CALL_LIMIT)) {
                 throw new AssertionError("no connection to " + server);
             }
             for (int i = 0; !allHaveOne(cluster); ) {
-                if (System.nanoTime() > deadline) {
+                if (i >= PUTS_MAX) {
                     throw new AssertionError("not every member has made a checkpoint");
                 }
                 for (int end = i + KEYS; i < end; i++) {

@@ -22,7 +22,6 @@ import java.util.function.Predicate;
 @Tag("chaos")
 final class DamagedFilesIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
     private static final int EXIT_DAMAGED = 70;
 
     @RegisterExtension static final FaultCluster servers = FaultCluster.on(Network.LOOPBACK);
@@ -102,7 +101,7 @@ final class DamagedFilesIT {
         var cluster = servers.cluster();
         try (var scenario = FaultScenario.start(name, cluster)) {
             String victim = cluster.others(cluster.requireLeader()).getFirst();
-            Checkpoints.writeUntilAllHaveOne(cluster, CHECKPOINT_LIMIT);
+            Checkpoints.writeUntilAllHaveOne(cluster);
             scenario.during("kill -9 of a follower", () -> cluster.kill(victim));
             Path checkpoint = Checkpoints.newest(cluster.data(victim)).orElseThrow();
             damageAndRequireRefusal(name, victim, FileDamage.youngest(checkpoint, file), harm);
