@@ -4,14 +4,24 @@ import io.trireme.benchmarks.load.Markdown;
 import io.trireme.benchmarks.load.Medians;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.OptionalDouble;
 
 /** The samples of one quantity of one process, in the order in which they were taken. */
 final class Series {
     static final int QUARTERS = 4;
     static final String HEADER =
             Markdown.header(
-                    "process", "quantity", "1st quarter", "2nd", "3rd", "4th", "max", "grows");
+                    "process",
+                    "quantity",
+                    "1st quarter",
+                    "2nd",
+                    "3rd",
+                    "4th",
+                    "max",
+                    "limit",
+                    "holds");
 
     private static final double GROWTH_MAX = 1.03;
 
@@ -20,20 +30,31 @@ final class Series {
 
     private final String process;
     private final String quantity;
+    private final OptionalDouble limit;
     private final List<Double> values = new ArrayList<>();
 
-    Series(String process, String quantity) {
+    /**
+     * @param limit the documented one, for a quantity that grows for hours by design
+     */
+    Series(String process, String quantity, OptionalDouble limit) {
         this.process = process;
         this.quantity = quantity;
+        this.limit = limit;
     }
 
     void add(double value) {
         values.add(value);
     }
 
-    /** Compares the last two quarters, because Events pile up for their first hour. */
-    boolean grows() {
-        return median(3) > median(2) * GROWTH_MAX + SLACK;
+    /** Without a limit, compares the last two quarters, because Events pile up for an hour. */
+    boolean holds() {
+        return limit.isPresent()
+                ? max() <= limit.getAsDouble()
+                : median(3) <= median(2) * GROWTH_MAX + SLACK;
+    }
+
+    private double max() {
+        return Collections.max(values);
     }
 
     private double median(int quarter) {
@@ -52,7 +73,8 @@ final class Series {
                 Markdown.number(median(1)),
                 Markdown.number(median(2)),
                 Markdown.number(median(3)),
-                Markdown.number(values.stream().max(Double::compare).orElseThrow()),
-                grows() ? "**yes**" : "no");
+                Markdown.number(max()),
+                limit.isPresent() ? Markdown.number(limit.getAsDouble()) : "no growth",
+                holds() ? "yes" : "**no**");
     }
 }

@@ -12,12 +12,26 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
-/** Samples servers and agents between rounds of {@link Churn}. The exit code is 1 if one grows. */
+/**
+ * Samples servers and agents between rounds of {@link Churn}. The exit code is 1 unless each series
+ * holds.
+ */
 public final class Soak {
     private static final int MACHINES = 3;
     private static final Duration DU_LIMIT = Duration.ofMinutes(1);
+
+    /** The limits of a server's directories with the default settings, in MiB. */
+    private static final Map<String, Integer> DIRECTORY_LIMITS =
+            Map.of("data", 3 * 2048, "audit", 5 * 50, "backups", 4096);
+
+    /** What a server may need beside its heap, according to docs/limits.md. */
+    private static final int BESIDE_HEAP_MIB = 500;
+
+    private static final Pattern HEAP_MAX = Pattern.compile("-Xmx(\\d+)([mMgG])");
 
     private final RunningCluster cluster;
     private final Map<String, Series> series = new TreeMap<>();
@@ -42,11 +56,11 @@ public final class Soak {
         int pods = given.count("pods");
         System.out.println("Machine: " + Machine.describe());
         Path root = Files.createTempDirectory(given.folder(), "soak-");
-        boolean grows;
+        boolean holds;
         try (var cluster = RunningCluster.up(root, MACHINES, MACHINES, "containerd")) {
-            grows = new Soak(cluster).run(new Churn(cluster, pods), length, pause);
+            holds = new Soak(cluster).run(new Churn(cluster, pods), length, pause);
         }
-        System.exit(grows ? 1 : 0);
+        System.exit(holds ? 0 : 1);
     }
 
     private boolean run(Churn churn, Duration length, Duration pause)
@@ -64,7 +78,7 @@ public final class Soak {
             }
         }
         printTable();
-        return series.values().stream().anyMatch(Series::grows);
+        return series.values().stream().allMatch(Series::holds);
     }
 
     private void printTable() {
@@ -73,20 +87,40 @@ public final class Soak {
     }
 
     private void sample(String name, long pid) throws IOException, InterruptedException {
-        add(name, "resident MiB", ProcessMemory.of(pid).rssMiB());
-        add(name, "threads", entries("/proc/" + pid + "/task"));
-        add(name, "descriptors", entries("/proc/" + pid + "/fd"));
+        boolean server = name.startsWith("server-");
+        var none = OptionalDouble.empty();
+        add(
+                name,
+                "resident MiB",
+                ProcessMemory.of(pid).rssMiB(),
+                server ? OptionalDouble.of(heapMaxMiB(pid) + BESIDE_HEAP_MIB) : none);
+        add(name, "threads", entries("/proc/" + pid + "/task"), none);
+        add(name, "descriptors", entries("/proc/" + pid + "/fd"), none);
         Path directory = cluster.folder().resolve(name.replace("-agent", ""));
         try (var parts = Files.list(directory)) {
             for (Path part : parts.filter(Files::isDirectory).toList()) {
-                add(name, "MiB in " + part.getFileName(), diskMiB(part));
+                Integer limit = DIRECTORY_LIMITS.get(part.getFileName().toString());
+                add(
+                        name,
+                        "MiB in " + part.getFileName(),
+                        diskMiB(part),
+                        limit == null ? none : OptionalDouble.of(limit));
             }
         }
     }
 
-    private void add(String process, String quantity, double value) {
-        series.computeIfAbsent(process + " " + quantity, _ -> new Series(process, quantity))
+    private void add(String process, String quantity, double value, OptionalDouble limit) {
+        series.computeIfAbsent(process + " " + quantity, _ -> new Series(process, quantity, limit))
                 .add(value);
+    }
+
+    private static double heapMaxMiB(long pid) throws IOException {
+        var option = HEAP_MAX.matcher(Files.readString(Path.of("/proc/" + pid + "/cmdline")));
+        if (!option.find()) {
+            throw new IOException("process " + pid + " has no -Xmx in MiB or GiB");
+        }
+        return Double.parseDouble(option.group(1))
+                * (option.group(2).equalsIgnoreCase("g") ? 1024 : 1);
     }
 
     private static double entries(String directory) throws IOException {
