@@ -47,6 +47,9 @@ final class EnforcerTest {
         enforcer = newEnforcer();
         parent = new ProcessBuilder("sh", "-c", "sleep 600 & echo $!; exec sleep 600").start();
         victim = Long.parseLong(parent.inputReader(UTF_8).readLine());
+        // Until its exec, the shell would reap it.
+        Path name = Path.of("/proc/" + parent.pid() + "/comm");
+        eventually().until(() -> Files.readString(name).strip().equals("sleep"));
     }
 
     @AfterEach
