@@ -5,6 +5,7 @@ import com.sun.security.auth.module.UnixSystem;
 import io.trireme.client.ApiClientException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.host.AgentHints;
+import io.trireme.deploy.memory.SerialHeapLimiter;
 import io.trireme.deploy.upgrade.FactsPublisher;
 import io.trireme.node.agent.Agent;
 import io.trireme.node.agent.AgentConfig;
@@ -48,6 +49,7 @@ public final class AgentCommand implements Callable<Integer> {
             AgentHints.follow(
                     node.nodeName(), node.client(), node.informers(), config.dataDirectory());
             FactsPublisher.start(node, config.dataDirectory());
+            SerialHeapLimiter.start();
             Foreground.run(agent);
             return 0;
         } catch (AgentConfigException e) {

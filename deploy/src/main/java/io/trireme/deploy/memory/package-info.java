@@ -1,2 +1,2 @@
-/** Returns the memory that a server took for a burst of work to the operating system. */
+/** Returns the memory that a server or an agent no longer needs to the operating system. */
 package io.trireme.deploy.memory;
