@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trireme.chaos.cluster.ClusterState;
 import io.trireme.chaos.cluster.RunningCluster;
+import io.trireme.chaos.cluster.RunningCommand;
 import io.trireme.chaos.cluster.SharedCluster;
 
 import org.junit.jupiter.api.Tag;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 @ExtendWith(SharedCluster.class)
 final class StatusIT {
@@ -31,5 +33,27 @@ final class StatusIT {
                         "server-3: API address unknown: server-1 responds at that address"),
                 said.lines().filter(line -> line.contains("responds at")).toList(),
                 said);
+    }
+
+    @Test
+    @Tag("chaos")
+    void aCommandThatGetsLittleCpuStillFindsTheServersReady(RunningCluster cluster)
+            throws Exception {
+        cluster.awaitStatus(ClusterState::whole, Duration.ofSeconds(60));
+        String throttle = "while kill -STOP $0; do sleep 0.5; kill -CONT $0; sleep 0.02; done";
+
+        try (var status = cluster.start("status");
+                var _ =
+                        RunningCommand.start(
+                                List.of("sh", "-c", throttle, Long.toString(status.pid())),
+                                Map.of(),
+                                "")) {
+            String table = status.await(Duration.ofMinutes(6)).out();
+
+            assertEquals(
+                    3,
+                    table.lines().filter(line -> line.matches("server-. .* yes .*")).count(),
+                    table);
+        }
     }
 }

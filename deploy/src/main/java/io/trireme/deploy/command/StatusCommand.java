@@ -12,6 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -28,6 +29,8 @@ import java.util.concurrent.Callable;
         },
         mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
+    private static final Duration DEFAULT_TIMEOUT_MAX = Duration.ofMinutes(2);
+
     @Spec private CommandSpec spec;
     @Mixin private RunningCluster cluster;
 
@@ -43,7 +46,7 @@ public final class StatusCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         var clock = InstantSource.system();
         var out = spec.commandLine().getOut();
-        try (var reader = cluster.statusReader(timeout.orElse(StatusReader.TIMEOUT))) {
+        try (var reader = cluster.statusReader(timeout.orElse(defaultTimeout()))) {
             while (true) {
                 var status = reader.readWithAvailability();
                 List<LocalNodeStatus> nodes =
@@ -64,5 +67,18 @@ public final class StatusCommand implements Callable<Integer> {
                 Thread.sleep(Duration.ofSeconds(1));
             }
         }
+    }
+
+    /**
+     * The first TLS connections cost this process about as much CPU as its start did, and they
+     * count against the timeout. So a slow start on an overloaded machine lengthens the timeout.
+     */
+    private static Duration defaultTimeout() {
+        long startMillis = ManagementFactory.getRuntimeMXBean().getUptime();
+        return Duration.ofMillis(
+                Math.clamp(
+                        2 * startMillis,
+                        StatusReader.TIMEOUT.toMillis(),
+                        DEFAULT_TIMEOUT_MAX.toMillis()));
     }
 }
