@@ -18,12 +18,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
@@ -66,10 +68,22 @@ public final class StatusReader implements AutoCloseable {
     }
 
     public ClusterStatus read() throws IOException, InterruptedException {
-        var reads =
-                census.servers().stream()
-                        .map(server -> (Callable<ServerStatus>) () -> read(server))
-                        .toList();
+        return read(census.servers(), Map.of());
+    }
+
+    /**
+     * @param known by name, the servers that are not asked again
+     */
+    private ClusterStatus read(List<Server> all, Map<String, ServerStatus> known)
+            throws IOException, InterruptedException {
+        var reads = new ArrayList<Callable<ServerStatus>>();
+        for (Server server : all) {
+            reads.add(
+                    () ->
+                            known.containsKey(server.name())
+                                    ? known.get(server.name())
+                                    : read(server));
+        }
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var servers = new ArrayList<ServerStatus>();
             for (var future : threads.invokeAll(reads)) {
@@ -79,6 +93,20 @@ public final class StatusReader implements AutoCloseable {
         } catch (ExecutionException e) {
             throw new IOException("cannot read the status: " + e.getCause().getMessage(), e);
         }
+    }
+
+    /**
+     * An election may have ended during the wait for a silent server, so the others are asked
+     * again.
+     */
+    private ClusterStatus readCurrent() throws IOException, InterruptedException {
+        List<Server> servers = census.servers();
+        ClusterStatus status = read(servers, Map.of());
+        Map<String, ServerStatus> silent =
+                status.servers().stream()
+                        .filter(server -> server.state() == State.UNKNOWN)
+                        .collect(Collectors.toMap(ServerStatus::name, server -> server));
+        return silent.isEmpty() || status.raftLeader().isPresent() ? status : read(servers, silent);
     }
 
     /** The URLs of all servers, the ready ones first. */
@@ -91,7 +119,7 @@ public final class StatusReader implements AutoCloseable {
 
     /** Like {@link #read()}, with the availability as the Raft leader or another server sees it. */
     public ClusterStatus readWithAvailability() throws IOException, InterruptedException {
-        ClusterStatus status = read();
+        ClusterStatus status = readCurrent();
         Optional<ServerStatus> source =
                 Stream.concat(status.raftLeader().stream(), status.servers().stream())
                         .filter(
