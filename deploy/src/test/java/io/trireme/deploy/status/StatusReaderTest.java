@@ -25,21 +25,13 @@ import java.util.function.Supplier;
 
 final class StatusReaderTest {
     private static final TestPki PKI = new TestPki("CN=status");
-    private static final String DOCUMENT =
-            """
-            {"name":"a","pid":1,"ready":true,"leases":{},
-             "raft":{"role":"%s","term":2,"appliedIndex":1,"lag":0,"revision":1}}
-            """;
 
     @Test
     void anElectionThatEndsWhileAnotherServerGivesNoStatusIsShown() throws Exception {
         var requests = new AtomicInteger();
         var failures = new AtomicInteger();
         var elected =
-                serve(
-                        () ->
-                                DOCUMENT.formatted(
-                                        requests.getAndIncrement() == 0 ? "candidate" : "leader"));
+                serve(() -> document(requests.getAndIncrement() == 0 ? "candidate" : "leader"));
         var failing = serve(() -> "failure " + failures.incrementAndGet());
         var servers = List.of(server("a", elected), server("b", failing));
 
@@ -55,6 +47,13 @@ final class StatusReaderTest {
             elected.stop(0);
             failing.stop(0);
         }
+    }
+
+    private static String document(String role) {
+        return """
+               {"name":"a","pid":1,"ready":true,"leases":{},
+                "raft":{"role":"%s","term":2,"appliedIndex":1,"lag":0,"revision":1}}"""
+                .formatted(role);
     }
 
     private static HttpsServer serve(Supplier<String> body) throws IOException {
