@@ -45,7 +45,7 @@ final class AgentKillsIT {
             ip -o link show type veth | grep -v ': eth0@'
             grep -E '/pods/|netns/|/io.containerd' /proc/self/mountinfo
             find /sys/fs/cgroup -type d -name 'pod*'
-            find /var/lib /run -type f -name '10.244.*'
+            find /var/lib /run -fstype proc -prune -o -type f -name '10.244.*' -print
             find /var/lib/trireme /var/log '(' -path '*/pods/*' -o -path '*/pod-files/*' ')' -prune -print
             """;
 
@@ -99,12 +99,8 @@ final class AgentKillsIT {
             }
             previous = pods;
         }
-        for (String command : INVENTORY.lines().toList()) {
-            assertNotEquals(
-                    "",
-                    nodes.on(NODE).output("sh", "-c", command),
-                    "finds nothing of running pods: " + command);
-        }
+        // Earlier pods are still ending, and find fails if a directory vanishes while it reads.
+        await().untilAsserted(() -> assertEachCommandFindsRunningPods(nodes));
         namespace.client().pods().delete();
 
         await().until(() -> namespace.client().pods().list().getItems().isEmpty());
@@ -118,6 +114,15 @@ final class AgentKillsIT {
             }
         }
         System.out.println("failed as their program began: " + interrupted);
+    }
+
+    private static void assertEachCommandFindsRunningPods(RealNodes nodes) throws Exception {
+        for (String command : INVENTORY.lines().toList()) {
+            assertNotEquals(
+                    "",
+                    nodes.on(NODE).output("sh", "-c", command),
+                    "finds nothing of running pods: " + command);
+        }
     }
 
     /**
