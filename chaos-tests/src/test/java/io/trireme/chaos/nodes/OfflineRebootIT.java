@@ -31,9 +31,13 @@ final class OfflineRebootIT {
     private static final List<String> WAITING = List.of("fenced", "with-secret", "member-0");
     private static final String SAVED_STATE = "/var/lib/trireme/agent/saved-state";
     private static final String PASSWORD_BASE64 = "Y29ycmVjdC1ob3JzZQ==";
+    private static final String SERVE = "mkdir -p /w; echo $TEXT >/w/index.html; httpd -f -h /w";
     private static final String POLL =
             "while :; do echo $(timeout 2 wget -qO- http://web || echo failed) >>/out/$HOSTNAME.calls; "
                     + "cat /var/run/secrets/kubernetes.io/serviceaccount/token >/out/$HOSTNAME.token; sleep 0.3; done";
+
+    /** So many that a Service with one dead endpoint of two does not pass by chance. */
+    private static final int CALLS_IN_A_ROW = 20;
 
     private RealNodes nodes;
     private TestNamespace namespace;
@@ -119,7 +123,7 @@ final class OfflineRebootIT {
                     resources: {requests: {storage: 1Mi}}
                 """
                         .formatted(PASSWORD_BASE64));
-        createPod("web", webNode, "mkdir -p /w; echo $TEXT >/w/index.html; httpd -f -h /w", "");
+        createPod("web", webNode, SERVE, "");
         createPod("client", "node-1", POLL, "");
     }
 
@@ -129,8 +133,8 @@ final class OfflineRebootIT {
         for (String pod : List.of("moved", "deleted", "with-secret")) {
             createPod(pod, "node-1", "sleep 86400", "");
         }
-        // A Service must not keep sending requests to a pod that does not start.
-        createPod("fenced", "node-1", "sleep 86400", "trireme.io/failover: fenced");
+        // The Service's second endpoint, which it must drop when the pod does not start again.
+        createPod("fenced", "node-1", SERVE, "trireme.io/failover: fenced");
         createStatefulSet("member", "emptyDir: {}");
         createStatefulSet("db", "persistentVolumeClaim: {claimName: data}");
         namespace.run("once", "node-1", "echo started >>/out/once; sleep 86400");
@@ -142,8 +146,10 @@ final class OfflineRebootIT {
         await().until(() -> isSaved("node-1", "db-0") && isSaved("node-1", "moved"));
         await().until(() -> isSaved("node-1", "client") && isSaved("node-1", "stranger"));
         String web = '"' + namespace.pod("web").getStatus().getPodIP() + '"';
+        String fenced = '"' + namespace.pod("fenced").getStatus().getPodIP() + '"';
         String client = '"' + namespace.pod("client").getStatus().getPodIP() + '"';
         await().until(() -> saved("node-1", "endpointslices").contains(web));
+        await().until(() -> saved("node-1", "endpointslices").contains(fenced));
         await().until(() -> saved("node-2", "endpointslices").contains(client));
         assertFalse(saved("node-1", "").contains(PASSWORD_BASE64));
 
@@ -252,15 +258,15 @@ final class OfflineRebootIT {
         }
     }
 
-    /** Waits for eight new calls in a row through DNS, the Service and the policy. */
+    /** Waits for new successful calls in a row through DNS, the Service and the policy. */
     private void awaitCalls() throws IOException {
         int before = namespace.lines("node-1", "client.calls").size();
         await().until(
                         () -> namespace.lines("node-1", "client.calls"),
                         calls ->
-                                calls.size() >= before + 8
+                                calls.size() >= before + CALLS_IN_A_ROW
                                         && calls.reversed().stream()
-                                                .limit(8)
+                                                .limit(CALLS_IN_A_ROW)
                                                 .allMatch("hello"::equals));
     }
 
