@@ -2,6 +2,7 @@ package io.trireme.deploy.pki;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.hash.Hashing;
 
 import io.trireme.deploy.config.ConfigException;
@@ -51,10 +52,29 @@ public final class RecoveryKey {
         return pkiDir.resolve(FILE_NAME);
     }
 
-    static void create(Path file) throws IOException {
+    public static RecoveryKey generate() {
         byte[] key = new byte[KEY_BYTES];
         RANDOM.nextBytes(key);
-        PemFiles.write(file, Base64.getEncoder().encodeToString(key) + "\n", true);
+        return new RecoveryKey(key);
+    }
+
+    static void create(Path file) throws IOException {
+        generate().write(file);
+    }
+
+    /** Creates or replaces a key file, atomically. */
+    public void write(Path file) throws IOException {
+        PemFiles.write(file, text(), true);
+    }
+
+    /** The content of the key's file. */
+    public String text() {
+        return Base64.getEncoder().encodeToString(key.getEncoded()) + "\n";
+    }
+
+    /** The key's public name: the first 16 hexadecimal digits of its SHA-256. */
+    public String id() {
+        return EncryptionKey.idOf(key.getEncoded());
     }
 
     /**
@@ -64,10 +84,19 @@ public final class RecoveryKey {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw new ConfigException("the recovery key " + file + " is missing or cannot be read");
         }
-        String text = Files.size(file) > FILE_BYTES_MAX ? "" : PemFiles.readText(file).strip();
+        return parse(
+                Files.size(file) > FILE_BYTES_MAX ? "" : PemFiles.readText(file), file.toString());
+    }
+
+    /**
+     * @param source names the text in the error
+     * @throws ConfigException if the text is not a recovery key
+     */
+    public static RecoveryKey parse(String content, String source) {
+        String text = CharMatcher.whitespace().trimFrom(content);
         if (!text.matches("[A-Za-z0-9+/]{43}=")) {
             throw new ConfigException(
-                    file + " is not a recovery key, which is one line of 44 base64 characters");
+                    source + " is not a recovery key, which is one line of 44 base64 characters");
         }
         return new RecoveryKey(Base64.getDecoder().decode(text));
     }
@@ -98,6 +127,22 @@ public final class RecoveryKey {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK has no AES-GCM", e);
         }
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof RecoveryKey that && key.equals(that.key);
+    }
+
+    @Override
+    public int hashCode() {
+        return id().hashCode();
+    }
+
+    /** The id only, so that no key reaches a log. */
+    @Override
+    public String toString() {
+        return id();
     }
 
     private Cipher cipher(int mode, byte[] nonce, byte[] header) throws GeneralSecurityException {
