@@ -9,7 +9,7 @@ import io.trireme.client.tls.TlsContexts;
 import io.trireme.deploy.archive.ArchiveRoutes;
 import io.trireme.deploy.archive.ArchiveSource;
 import io.trireme.deploy.archive.Replay;
-import io.trireme.deploy.archive.RestorePoint;
+import io.trireme.deploy.archive.RestoreTarget;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.cluster.LocalSettings;
 import io.trireme.deploy.config.ArchiveUrl;
@@ -180,7 +180,7 @@ final class ArchiveIT {
                             Files.createTempDirectory(root, "work"),
                             _ -> {});
             BackupReader.read(
-                    replay.to(new RestorePoint.AtRevision(revision)),
+                    replay.to(new RestoreTarget.AtRevision(revision)),
                     new BackupReader.Content() {
                         @Override
                         public void lease(LeaseId id, long ttlSeconds) {}

@@ -96,7 +96,7 @@ final class Rehearsal {
         try {
             fulls.requireFree(work, 2 * store.space().inUseBytes());
             var replay = new Replay(source, key, work, _ -> {});
-            Path backup = replay.to(new RestorePoint.AtRevision(revision));
+            Path backup = replay.to(new RestoreTarget.AtRevision(revision));
             MessageDigest restored = digest();
             var _ = BackupReader.read(backup, (FullBackup.Keys) entry -> add(restored, entry));
             if (!replay.damage().isEmpty()) {

@@ -44,18 +44,18 @@ public final class Replay {
      * @throws ConfigException if the key is wrong, or the archive does not cover the point
      * @throws DamagedFileException if a file that it needs is cut or altered
      */
-    public Path to(RestorePoint point) throws IOException {
+    public Path to(RestoreTarget point) throws IOException {
         if (source.isSealed() && key.isEmpty()) {
             throw new ConfigException(source.url() + " is sealed; pass --recovery-key");
         }
         Path backup = work.resolve("backup");
         list(point);
         fetchSecrets(SealedSecrets.beside(backup));
-        RestorePoint wanted = point;
+        RestoreTarget wanted = point;
         while (true) {
             try {
                 long revision = resolve(wanted);
-                wanted = new RestorePoint.AtRevision(revision);
+                wanted = new RestoreTarget.AtRevision(revision);
                 Catalog.Chain chain = findChain(revision).orElseThrow();
                 newReplay().write(chain.until(file -> file.last() >= revision), revision, backup);
                 return backup;
@@ -83,17 +83,17 @@ public final class Replay {
     }
 
     /** Lists the older segments, which can be many, only if they may be needed. */
-    private void list(RestorePoint point) throws IOException {
+    private void list(RestoreTarget point) throws IOException {
         long from =
                 source.withoutSegments()
                         .findNewest(ArchiveFile.Kind.FULL)
                         .filter(
                                 full ->
                                         switch (point) {
-                                            case RestorePoint.Latest _ -> true;
-                                            case RestorePoint.AtRevision(long revision) ->
+                                            case RestoreTarget.Latest _ -> true;
+                                            case RestoreTarget.AtRevision(long revision) ->
                                                     revision >= full.last();
-                                            case RestorePoint.AtTime(Instant time) ->
+                                            case RestoreTarget.AtTime(Instant time) ->
                                                     !time.isBefore(full.time());
                                         })
                         .map(ArchiveFile::last)
@@ -143,12 +143,12 @@ public final class Replay {
     }
 
     /** Returns a revision that the catalog covers. */
-    private long resolve(RestorePoint point) throws IOException {
+    private long resolve(RestoreTarget point) throws IOException {
         long revision =
                 switch (point) {
-                    case RestorePoint.Latest _ -> catalog.lastRevision();
-                    case RestorePoint.AtRevision(long asked) -> asked;
-                    case RestorePoint.AtTime(Instant time) -> revisionAt(time);
+                    case RestoreTarget.Latest _ -> catalog.lastRevision();
+                    case RestoreTarget.AtRevision(long asked) -> asked;
+                    case RestoreTarget.AtTime(Instant time) -> revisionAt(time);
                 };
         if (findChain(revision).isEmpty()) {
             throw outside("revision " + revision, file -> file.last() <= revision);

@@ -1,6 +1,6 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.archive.RestorePoint;
+import io.trireme.deploy.archive.RestoreTarget;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.history.ChangeList;
 import io.trireme.deploy.history.HistoryClient;
@@ -122,7 +122,7 @@ public final class HistoryCommand implements Callable<Integer> {
     private Instant parseSince(String text, ZoneId zone) {
         String time = text.strip().matches("[0-9][0-9a-z.]*[a-z]") ? text + " ago" : text;
         try {
-            return RestorePoint.AtTime.parse(time, Instant.now(), zone).time();
+            return RestoreTarget.AtTime.parse(time, Instant.now(), zone).time();
         } catch (ConfigException e) {
             throw new ParameterException(spec.commandLine(), "--since: " + e.getMessage(), e);
         }

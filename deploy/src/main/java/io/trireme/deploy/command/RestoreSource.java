@@ -3,7 +3,7 @@ package io.trireme.deploy.command;
 import io.trireme.deploy.archive.ArchiveSource;
 import io.trireme.deploy.archive.DamagedFileException;
 import io.trireme.deploy.archive.Replay;
-import io.trireme.deploy.archive.RestorePoint;
+import io.trireme.deploy.archive.RestoreTarget;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.PrivateFolder;
@@ -80,7 +80,7 @@ final class RestoreSource {
                     out.println(line);
                     out.flush();
                 };
-        RestorePoint point = point(progress);
+        RestoreTarget point = point(progress);
         Optional<RecoveryKey> key =
                 recoveryKey.isPresent()
                         ? Optional.of(RecoveryKey.read(recoveryKey.get()))
@@ -103,17 +103,17 @@ final class RestoreSource {
         }
     }
 
-    private RestorePoint point(Consumer<String> progress) {
+    private RestoreTarget point(Consumer<String> progress) {
         if (time.isPresent() && revision.isPresent()) {
             throw new ConfigException("pass --to-time or --to-revision, not both");
         }
         if (time.isEmpty()) {
-            return revision.<RestorePoint>map(RestorePoint.AtRevision::new)
-                    .orElseGet(RestorePoint.Latest::new);
+            return revision.<RestoreTarget>map(RestoreTarget.AtRevision::new)
+                    .orElseGet(RestoreTarget.Latest::new);
         }
         ZoneId zone = ZoneId.systemDefault();
         var point =
-                RestorePoint.AtTime.parse(
+                RestoreTarget.AtTime.parse(
                         time.get(),
                         InstantSource.system().instant().truncatedTo(ChronoUnit.MILLIS),
                         zone);

@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 
 /** Uploads to a directory, and restores from it. */
 final class OffSiteTest {
-    private static final RestorePoint LATEST = new RestorePoint.Latest();
+    private static final RestoreTarget LATEST = new RestoreTarget.Latest();
 
     @TempDir Path root;
     private Path offSite;
@@ -89,7 +89,7 @@ final class OffSiteTest {
         return TestArchive.files(TestArchive.files(offSite, "trireme-").getFirst(), prefix);
     }
 
-    private Map<String, String> restore(Path archive, Path key, RestorePoint point)
+    private Map<String, String> restore(Path archive, Path key, RestoreTarget point)
             throws IOException {
         var values = new TreeMap<String, String>();
         try (var source = ArchiveSource.open(new ArchiveUrl.Directory(archive))) {
@@ -108,14 +108,14 @@ final class OffSiteTest {
         return values;
     }
 
-    private String restoredValue(TestArchive server, RestorePoint point) throws IOException {
+    private String restoredValue(TestArchive server, RestoreTarget point) throws IOException {
         return restore(offSite, server.recoveryKey(), point).get("/k");
     }
 
     private void assertRefused(
             Class<? extends Exception> type,
             TestArchive server,
-            RestorePoint point,
+            RestoreTarget point,
             String... parts) {
         String message = assertThrows(type, () -> restoredValue(server, point)).getMessage();
         Stream.of(parts).forEach(part -> assertTrue(message.contains(part), message));
@@ -134,17 +134,17 @@ final class OffSiteTest {
             String nearest = "--to-revision " + first;
 
             assertEquals("third", restoredValue(server, LATEST));
-            assertEquals("first", restoredValue(server, new RestorePoint.AtTime(between)));
+            assertEquals("first", restoredValue(server, new RestoreTarget.AtTime(between)));
             assertRefused(
                     ConfigException.class,
                     server,
-                    new RestorePoint.AtTime(Instant.EPOCH),
+                    new RestoreTarget.AtTime(Instant.EPOCH),
                     "begins later",
                     "--to-revision 1");
             assertRefused(
                     ConfigException.class,
                     server,
-                    new RestorePoint.AtTime(between.plusSeconds(3600)),
+                    new RestoreTarget.AtTime(between.plusSeconds(3600)),
                     "ends earlier",
                     "--to-revision " + last);
             Path otherKey = Files.writeString(root.resolve("other.key"), "B".repeat(42) + "A=");
@@ -165,7 +165,7 @@ final class OffSiteTest {
             Files.delete(middle);
             assertRefused(ConfigException.class, server, LATEST, "changes are missing", nearest);
             assertEquals(
-                    "first", restoredValue(server, new RestorePoint.AtRevision(first.value())));
+                    "first", restoredValue(server, new RestoreTarget.AtRevision(first.value())));
         }
     }
 
@@ -187,7 +187,7 @@ final class OffSiteTest {
             upload(server, "/k", "after");
 
             assertEquals(
-                    "during", restoredValue(server, new RestorePoint.AtRevision(during.value())));
+                    "during", restoredValue(server, new RestoreTarget.AtRevision(during.value())));
         }
     }
 
@@ -234,7 +234,7 @@ final class OffSiteTest {
             assertRefused(
                     ConfigException.class,
                     server,
-                    new RestorePoint.AtRevision(old.value()),
+                    new RestoreTarget.AtRevision(old.value()),
                     "begins later");
             try (var source = ArchiveSource.open(new ArchiveUrl.Directory(offSite))) {
                 assertEquals(

@@ -16,13 +16,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The moment that a restore is asked to go back to. */
-public sealed interface RestorePoint {
+public sealed interface RestoreTarget {
     /** The newest change in the archive. */
-    record Latest() implements RestorePoint {}
+    record Latest() implements RestoreTarget {}
 
-    record AtRevision(long revision) implements RestorePoint {}
+    record AtRevision(long revision) implements RestoreTarget {}
 
-    record AtTime(Instant time) implements RestorePoint {
+    record AtTime(Instant time) implements RestoreTarget {
         private static final Pattern AGO = Pattern.compile("(?i)(.+?)\\s*ago");
         private static final Pattern WORDS =
                 Pattern.compile("(?i)(\\d{1,6})\\s*(d|days?|hours?|min|minutes?|seconds?)");

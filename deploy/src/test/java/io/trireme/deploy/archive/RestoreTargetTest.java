@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.time.Instant;
 import java.time.ZoneId;
 
-final class RestorePointTest {
+final class RestoreTargetTest {
     private static Instant parse(String text) {
-        return RestorePoint.AtTime.parse(
+        return RestoreTarget.AtTime.parse(
                         text, Instant.parse("2026-03-01T12:00:00Z"), ZoneId.of("Europe/Berlin"))
                 .time();
     }
