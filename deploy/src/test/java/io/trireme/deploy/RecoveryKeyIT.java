@@ -127,6 +127,34 @@ final class RecoveryKeyIT {
     }
 
     @Test
+    void recoveredBackupRestoresWithTheRecoveryKey() throws IOException {
+        String data = old + "/server-1/data";
+        String file = machine + "/recovered";
+        command.assertSaid(
+                78, "leave out --config", "store", "recover", data, "--backup=" + file, server());
+
+        assertEquals(
+                0,
+                command.run("store", "recover", data, "--backup=" + file),
+                command.err::toString);
+
+        assertTrue(
+                command.out.toString().contains("trireme init --restore " + file),
+                command.out::toString);
+        assertEquals(
+                0,
+                command.run(
+                        "store",
+                        "restore",
+                        file,
+                        "--recovery-key=" + old + "/pki/recovery.key",
+                        server()),
+                command.err::toString);
+        assertEquals(
+                SharedSecrets.read(old.resolve("pki")), SharedSecrets.read(machine.resolve("pki")));
+    }
+
+    @Test
     void wrongKeyOrDryRunCreatesNothing() throws IOException {
         Path other = Files.writeString(machine.resolve("key"), "\uFEFF" + "A".repeat(43) + "=\r\n");
 

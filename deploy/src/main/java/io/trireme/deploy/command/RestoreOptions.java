@@ -299,6 +299,10 @@ final class RestoreOptions {
         return BackupText.ends(spec.commandLine().getOut(), dryRun);
     }
 
+    Optional<Path> configuration() {
+        return configuration;
+    }
+
     boolean isDryRun() {
         return dryRun;
     }

@@ -1,7 +1,12 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.backup.NewFile;
+import io.trireme.deploy.backup.SealedSecrets;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.config.ShellText;
+import io.trireme.deploy.install.MachineFiles;
+import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.store.backup.BackupFileException;
 import io.trireme.store.backup.BackupReader;
 import io.trireme.store.backup.BackupSummary;
@@ -23,7 +28,10 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** Makes a new cluster of what one member holds, when too few others are left to go on. */
 @Command(
@@ -31,7 +39,8 @@ import java.util.concurrent.Callable;
         description = {
             "Creates a new cluster after the quorum was permanently lost.",
             "Uses the data directory of one surviving server. With --backup, it writes a backup",
-            "instead, which you can restore on several machines.",
+            "and FILE.secrets instead, which you can restore on several machines; --config then names",
+            "the survivor's server.yaml, if that is neither beside DATA nor in /etc/trireme.",
             "The old directory is not changed and must not be in use. Nothing is started."
         },
         mixinStandardHelpOptions = true)
@@ -59,26 +68,33 @@ public final class StoreRecoverCommand implements Callable<Integer> {
                             + " the backup (default: the parent of DATA)")
     private Path work;
 
+    private Optional<ServerConfig> server = Optional.empty();
+
     @Override
     public Integer call() throws IOException {
         return report.of(this::run);
     }
 
     private int run(ObjectNode result) throws IOException {
-        if (spec.commandLine().getParseResult().hasMatchedOption("--config")) {
+        if (file == null && restore.configuration().isPresent()) {
             throw new ConfigException(
                     "all servers of a cluster must be restored from the same file: save"
-                            + " it with --backup, and restore it on each with store restore"
+                            + " it with --backup and without --config, and restore it on each with store restore"
                             + " --config");
         }
         if (file == null) {
             restore.requirePossible();
-        } else if (Files.exists(file)) {
-            throw new ConfigException(file + " already exists; name a new file");
+        } else {
+            for (Path target : List.of(file, SealedSecrets.beside(file))) {
+                if (Files.exists(target)) {
+                    throw new ConfigException(target + " already exists; name a new file");
+                }
+            }
         }
         Path data = requireFolder(folder);
         Path place = requireFolder(work == null ? data.getParent() : work);
         try (var survivor = SurvivingMember.open(data)) {
+            server = file == null ? Optional.empty() : findServer(data, survivor.clusterId());
             SurvivingMember.Content content = survivor.content();
             var room =
                     new WorkDirectory(
@@ -102,6 +118,34 @@ public final class StoreRecoverCommand implements Callable<Integer> {
         } catch (BackupFileException | DataFolderException e) {
             spec.commandLine().getErr().println("trireme: " + e.getMessage());
             return RestoreOptions.EXIT_DAMAGED;
+        }
+    }
+
+    /** The survivor's configuration, which leads to its keys and settings. */
+    private Optional<ServerConfig> findServer(Path data, String clusterId) {
+        if (restore.configuration().isPresent()) {
+            Path named = restore.configuration().get();
+            var config = ServerConfig.load(named, List.of());
+            if (!config.clusterId().equals(clusterId)) {
+                throw new ConfigException(
+                        "%s is not of the survivor's cluster %s; leave out --config, or name the survivor's server.yaml"
+                                .formatted(named, clusterId));
+            }
+            return Optional.of(config);
+        }
+        return Stream.of(data.resolveSibling("server.yaml"), MachineFiles.SYSTEM.serverConfig())
+                .filter(Files::isReadable)
+                .flatMap(this::loadOrWarn)
+                .filter(config -> config.clusterId().equals(clusterId))
+                .findFirst();
+    }
+
+    private Stream<ServerConfig> loadOrWarn(Path configuration) {
+        try {
+            return Stream.of(ServerConfig.load(configuration, List.of()));
+        } catch (ConfigException e) {
+            spec.commandLine().getErr().println("warning: " + e.getMessage());
+            return Stream.empty();
         }
     }
 
@@ -153,7 +197,41 @@ public final class StoreRecoverCommand implements Callable<Integer> {
         BackupSummary summary = BackupReader.verify(made.part());
         BackupText.print(spec.commandLine().getOut(), made.keep(), summary);
         BackupText.put(result.put("file", made.target().toString()), made.target(), summary);
+        try {
+            seal(made.target(), result);
+        } catch (ConfigException e) {
+            spec.commandLine()
+                    .getErr()
+                    .println(
+                            "warning: the CAs and keys were NOT saved, so `init --restore` rejects this backup, and you must keep the survivor's pki-dir: "
+                                    + e.getMessage());
+        }
         return 0;
+    }
+
+    private void seal(Path backup, ObjectNode result) throws IOException {
+        ServerConfig config =
+                server.orElseThrow(
+                        () ->
+                                new ConfigException(
+                                        "its server.yaml was not found; repeat this command with --config and a new file"));
+        Path secrets = SealedSecrets.write(config, backup);
+        result.put("secretsFile", secrets.toString());
+        spec.commandLine()
+                .getOut()
+                .printf(
+                        """
+
+    The CAs, keys and settings are sealed in %s. To create the new cluster on this machine:
+      cp %s recovery.key
+      trireme leave --force
+      trireme init --restore %s --recovery-key recovery.key
+    For servers that were set up by hand, copy the three files to each, and run:
+      trireme store restore %3$s --recovery-key recovery.key --config NEW-SERVER.yaml
+    """,
+                        secrets,
+                        ShellText.quoted(RecoveryKey.file(config.pkiDir()).toString()),
+                        ShellText.quoted(backup.toString()));
     }
 
     private void explain(
