@@ -308,6 +308,14 @@ final class AddonsIT {
                                     "need a cluster administrator",
                                     new String(response.body(), UTF_8));
                         });
+        var almost = admin.impersonating("almost");
+        for (String path : List.of("operations", "operations/plan", "operations/control", "operations/tasks/report", "upgrade", "upgrade/package", "secrets/keys", "secrets/rotate", "archive/purge")) {
+            var response = almost.call(call("POST", "/trireme/v1/" + path, "{}"));
+            assertEquals(403, response.status(), path);
+            assertContains("need a cluster administrator", new String(response.body(), UTF_8));
+        }
+        assertEquals(403, almost.call(ApiCall.get(route)).status());
+        assertEquals(200, almost.call(ApiCall.get("/trireme/v1/operations")).status());
     }
 
     @Test

@@ -5,18 +5,13 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.User;
-import io.trireme.apiserver.rbac.Attributes;
-import io.trireme.apiserver.rbac.Authorizer;
 import io.trireme.deploy.operations.JsonRoute;
 
 import java.io.IOException;
 import java.util.List;
 
-/**
- * The routes of add-ons. Beside the right to the path, a caller needs every verb on every resource:
- * the controller applies as an administrator, and its errors may quote a Secret.
- */
-public record AddonRoutes(Addons addons, Authorizer authorizer) {
+/** The routes of add-ons. The server passes only an administrator's requests to them. */
+public record AddonRoutes(Addons addons) {
     /**
      * GET returns the {@link Listing}. So does POST, after it has stored a {@link
      * Change.Submission}.
@@ -39,15 +34,6 @@ public record AddonRoutes(Addons addons, Authorizer authorizer) {
     }
 
     private Object handle(ApiRequest request, User user) throws IOException, InterruptedException {
-        var everything = new Attributes(user, "*", true, "", "*", "*", "", "", "");
-        if (!authorizer.decide(everything).allowed()) {
-            throw new ApiStatusException(
-                    ApiStatus.bare(
-                            403,
-                            "Forbidden",
-                            "add-ons need a cluster administrator, and \"%s\" is not one"
-                                    .formatted(user.name())));
-        }
         return switch (request.method() + " " + request.path()) {
             case "GET " + ADDONS -> new Listing(addons.list());
             case "POST " + PLAN -> addons.plan(JsonRoute.body(request, Change.class));

@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The routes of operations, guarded by RBAC as non-resource paths. Nodes may call only those under
- * {@code tasks}, and only for a worker's own tasks.
+ * The routes of operations. The server passes only an administrator's POST to them, except that a
+ * node may call those under {@code tasks} for its worker's own tasks.
  */
 public record OperationRoutes(Operations operations) {
     /** GET returns {@link Found} for the last operation or {@code ?id=}. POST starts one. */

@@ -124,7 +124,7 @@ final class OperationWiring {
                         parts.resources().catalog(),
                         parts.admin(),
                         parts.config().network().loadBalancerPool());
-        routes.add(new AddonRoutes(added, parts.resources().authorizer())::before);
+        routes.add(new AddonRoutes(added)::before);
         parts.monitor().extendDocuments(added::addWarnings);
         return added;
     }

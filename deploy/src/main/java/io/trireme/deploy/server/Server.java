@@ -283,6 +283,7 @@ public final class Server implements AutoCloseable {
         routes = monitoring.before(routes);
         routes = joins.before(routes);
         routes = operations.before(routes);
+        routes = new AdministratorRoutes(resources.authorizer()).before(routes);
         // Before the API server, so that it closes after the clients have been sent away.
         var virtualIp = parts.add(ApiVirtualIp.open(config, random, metrics));
         var api =
