@@ -37,7 +37,7 @@ public final class DownCommand implements Callable<Integer> {
 
     private int run(ObjectNode result) throws IOException, InterruptedException {
         var place = options.place();
-        LocalCluster.require(place);
+        var _ = options.local();
         try (var _ = LocalCluster.lock(place.folder())) {
             var cluster = LocalCluster.require(place);
             cluster.processes().stopRunners();

@@ -42,7 +42,7 @@ public final class ImageCommand implements Runnable {
                     Path file,
             @Mixin ReportFormat output)
             throws IOException, InterruptedException {
-        var cluster = LocalCluster.require(options.place());
+        var cluster = options.local();
         if (!cluster.layout().hasRealNodes()) {
             throw new ConfigException(
                     "the cluster in %s has hollow nodes, which need no images; real nodes come with: sudo %s"

@@ -43,7 +43,7 @@ public final class LogsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var cluster = LocalCluster.require(options.place());
+        var cluster = options.local();
         var command = new ArrayList<>(List.of("tail", "-n", String.valueOf(lines)));
         if (follow) {
             command.add("-F");

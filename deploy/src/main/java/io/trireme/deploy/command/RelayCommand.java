@@ -1,6 +1,5 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.localnodes.PortRelay;
 
 import picocli.CommandLine.Command;
@@ -20,7 +19,7 @@ public final class RelayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Foreground.run(PortRelay.open(LocalCluster.require(options.place())));
+        Foreground.run(PortRelay.open(options.local()));
         return 0;
     }
 }

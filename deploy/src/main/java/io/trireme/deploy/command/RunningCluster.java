@@ -50,7 +50,9 @@ final class RunningCluster {
     }
 
     Optional<Path> serverFile() {
-        return Optional.ofNullable(configuration).or(options::installedServer);
+        Optional<Path> file = Optional.ofNullable(configuration).or(options::installedServer);
+        file.ifPresent(options::requireKubeconfigOf);
+        return file;
     }
 
     boolean isWorker() {
@@ -61,7 +63,7 @@ final class RunningCluster {
      * @throws io.trireme.deploy.config.ConfigException if there is none
      */
     LocalCluster local() throws IOException {
-        return LocalCluster.require(options.place());
+        return options.local();
     }
 
     /** The configuration that was named, or those of all servers of the local cluster. */

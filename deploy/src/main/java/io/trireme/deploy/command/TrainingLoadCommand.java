@@ -2,7 +2,6 @@ package io.trireme.deploy.command;
 
 import io.trireme.client.http.HttpTransport;
 import io.trireme.client.http.HttpTransportConfig;
-import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.pki.ApiAccess;
 import io.trireme.deploy.training.TrainingLoad;
 
@@ -36,7 +35,7 @@ public final class TrainingLoadCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var cluster = LocalCluster.require(options.place());
+        var cluster = options.local();
         var access = ApiAccess.of(cluster.layout().balancer(), cluster.admin());
         var config = HttpTransportConfig.of(List.of(access.server()), access.tls());
         try (var transport = new HttpTransport(config)) {

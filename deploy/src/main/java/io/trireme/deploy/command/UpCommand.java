@@ -187,7 +187,7 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     private void join(String server, PrintWriter out) throws IOException, InterruptedException {
-        var cluster = LocalCluster.require(options.place());
+        var cluster = options.local();
         try (var _ = LocalCluster.lock(cluster.folder())) {
             if (cluster.layout().hasRealNodes()) {
                 containerd(cluster, out).startJoining(server);
