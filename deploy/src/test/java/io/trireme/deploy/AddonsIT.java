@@ -157,6 +157,21 @@ final class AddonsIT {
     }
 
     @Test
+    void helmsDeleteHookIsSkippedAndThePlanSaysSo() throws Exception {
+        String hook =
+                "{apiVersion: v1, kind: ConfigMap, metadata: {name: erase, annotations: {helm.sh/hook: pre-delete}}}";
+        Path file = write("chart.yaml", hook + "\n---\n" + configMap("chart", "a"));
+
+        assertContains(
+                "chart.yaml:1: Helm's pre-delete hooks are not applied",
+                addon(0, "add", file + "", "--yes"));
+
+        assertTrue(exists(MAPS + "chart"));
+        assertFalse(exists(MAPS + "erase"));
+        assertContains("already has this change", addon(0, "add", file + "", "--yes"));
+    }
+
+    @Test
     void objectThatOthersHaveReplacedIsNotPruned() throws Exception {
         Path file = write("replaced.yaml", configMap("replaced", "ours"));
         addon(0, "add", file + "", "--yes");
@@ -309,7 +324,17 @@ final class AddonsIT {
                                     new String(response.body(), UTF_8));
                         });
         var almost = admin.impersonating("almost");
-        for (String path : List.of("operations", "operations/plan", "operations/control", "operations/tasks/report", "upgrade", "upgrade/package", "secrets/keys", "secrets/rotate", "archive/purge")) {
+        for (String path :
+                List.of(
+                        "operations",
+                        "operations/plan",
+                        "operations/control",
+                        "operations/tasks/report",
+                        "upgrade",
+                        "upgrade/package",
+                        "secrets/keys",
+                        "secrets/rotate",
+                        "archive/purge")) {
             var response = almost.call(call("POST", "/trireme/v1/" + path, "{}"));
             assertEquals(403, response.status(), path);
             assertContains("need a cluster administrator", new String(response.body(), UTF_8));

@@ -151,6 +151,7 @@ public final class Addons {
         if (draft.bundle().isPresent()) {
             Bundle bundle = draft.bundle().get();
             planner.planApply(bundle.select(this::isServed), bundle.namespace());
+            bundle.manifests().forEach(planner::planSkippedHook);
         }
         if (change.action() == Action.FORGET) {
             planner.planForget();
@@ -209,7 +210,10 @@ public final class Addons {
             return new Draft(spec, "", Optional.empty(), List.of());
         }
         if (change.action() == Action.ADD) {
-            String packed = change.manifests();
+            Bundle given = Bundle.unpack(change.manifests());
+            // The hooks are not stored, because a leader that runs 0.3.0 would apply them.
+            Bundle kept = given.withoutSkippedHooks();
+            String packed = kept.equals(given) ? change.manifests() : kept.pack();
             var spec =
                     new Spec(
                             version,
@@ -218,7 +222,7 @@ public final class Addons {
                             Sha256.hex(packed),
                             Map.of(),
                             change.deleteData());
-            return new Draft(spec, packed, Optional.of(Bundle.unpack(packed)), List.of());
+            return new Draft(spec, packed, Optional.of(given), List.of());
         }
         var options = new TreeMap<>(before.map(Spec::options).orElse(Map.of()));
         options.putAll(change.options());

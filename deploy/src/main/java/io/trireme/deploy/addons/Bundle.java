@@ -47,7 +47,7 @@ record Bundle(
                     "an add-on has at most " + OBJECTS_MAX + " objects; split it into several");
         }
         var first = new HashMap<ObjectRef, Manifest>();
-        for (Manifest manifest : manifests) {
+        for (Manifest manifest : applied(manifests)) {
             Manifest other = first.putIfAbsent(manifest.ref(true, namespace), manifest);
             if (other != null) {
                 throw new ConfigException(
@@ -60,10 +60,19 @@ record Bundle(
         alternativeIf = List.copyOf(alternativeIf);
     }
 
+    /** The manifests to apply. A bundle that 0.3.0 stored still has all its hooks. */
     List<Manifest> select(Predicate<GroupVersionKind> served) {
         return !alternative.isEmpty() && alternativeIf.stream().allMatch(served)
                 ? alternative
-                : manifests;
+                : applied(manifests);
+    }
+
+    Bundle withoutSkippedHooks() {
+        return new Bundle(namespace, applied(manifests), alternative, alternativeIf);
+    }
+
+    private static List<Manifest> applied(List<Manifest> manifests) {
+        return manifests.stream().filter(one -> one.findSkippedHook().isEmpty()).toList();
     }
 
     /** Compressed JSON in Base64, as it is sent and stored. */

@@ -90,6 +90,15 @@ final class ChangePlanner {
         }
     }
 
+    void planSkippedHook(Manifest manifest) {
+        manifest.findSkippedHook()
+                .map(
+                        events ->
+                                "%s: Helm's %s hooks are not applied"
+                                        .formatted(manifest.place(), events))
+                .ifPresent(remark -> add("skip", manifest.written(), remark));
+    }
+
     /** Call it after {@link #planApply}. */
     void planPrune(ObjectReader reader, boolean deleteData) throws InterruptedException {
         var pruner = new Pruner(ownership, client, reader);

@@ -11,6 +11,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One object of an add-on, and its place in the operator's files.
@@ -24,6 +27,10 @@ record Manifest(
     /** An exported object has these, and an apply with them would fail or never settle. */
     private static final List<String> SERVER_FIELDS =
             List.of("uid", "resourceVersion", "generation", "creationTimestamp", "managedFields");
+
+    private static final String HOOK = "helm.sh/hook";
+    private static final List<String> INSTALLING_HOOKS =
+            List.of("pre-install", "post-install", "pre-upgrade", "post-upgrade", "crd-install");
 
     /**
      * @param object is modified
@@ -89,6 +96,22 @@ record Manifest(
             return written.inNamespace("");
         }
         return written.namespace().isEmpty() ? written.inNamespace(defaultNamespace) : written;
+    }
+
+    /**
+     * The events of a Helm hook that no installation or upgrade runs, such as {@code pre-delete}.
+     * Such an object is never applied: it may be a Job that erases the chart's data.
+     */
+    Optional<String> findSkippedHook() {
+        if (!json.contains(HOOK)) {
+            return Optional.empty();
+        }
+        String events = tree().at("/metadata/annotations").path(HOOK).asString("").strip();
+        boolean installs =
+                Stream.of(events.toLowerCase(Locale.ROOT).split(",", -1))
+                        .map(String::strip)
+                        .anyMatch(INSTALLING_HOOKS::contains);
+        return events.isEmpty() || installs ? Optional.empty() : Optional.of(events);
     }
 
     String place() {

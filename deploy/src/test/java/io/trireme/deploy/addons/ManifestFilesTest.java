@@ -193,4 +193,27 @@ final class ManifestFilesTest {
         assertEquals("cert-manager-v1-2", ManifestFiles.name(Path.of("x/Cert_Manager v1.2.YAML")));
         assertEquals("web", ManifestFiles.name(Path.of("web/.")));
     }
+
+    @Test
+    void storedBundleYieldsOnlyTheHooksOfAnInstallationOrUpgrade() throws IOException {
+        String hook =
+                "--- {apiVersion: v1, kind: Pod, metadata: {name: %s, annotations: {helm.sh/hook: '%s'}}}\n";
+        var text = new StringBuilder(hook.formatted("a", "pre-delete, Post-Install"));
+        text.append(hook.formatted("b", "pre-upgrade"));
+        for (String events :
+                List.of(
+                        "pre-delete",
+                        "post-delete, pre-rollback",
+                        "post-rollback",
+                        "test",
+                        "test-success")) {
+            text.append(hook.formatted("a", events));
+        }
+        Path file = Files.writeString(directory.resolve("a.yaml"), text);
+
+        Bundle stored = Bundle.unpack(ManifestFiles.pack(file, "default"));
+
+        assertEquals(7, stored.manifests().size());
+        assertEquals(List.of("a.yaml:1 pod a", "a.yaml:2 pod b"), places(stored.select(_ -> true)));
+    }
 }
