@@ -26,6 +26,7 @@ record PastObject(
         Optional<String> reasonLeft,
         int sizeBytes) {
     static final String TERMINATING = "they were already being deleted";
+    static final String UNDECRYPTABLE = "no key decrypts them";
     static final String BY_CONTROLLERS = "controllers create them again";
 
     /** Their controllers would create them empty, or with other values. */
@@ -60,7 +61,7 @@ record PastObject(
     private static Optional<String> findReasonLeft(ObjectId id, JsonNode object) {
         JsonNode metadata = object.path("metadata");
         if (metadata.path("annotations").has(Undecryptable.ANNOTATION)) {
-            return Optional.of("no key decrypts them");
+            return Optional.of(UNDECRYPTABLE);
         }
         if (metadata.has("deletionTimestamp")) {
             return Optional.of(TERMINATING);

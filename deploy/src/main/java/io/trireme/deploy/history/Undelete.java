@@ -195,11 +195,14 @@ public final class Undelete {
      * @throws IOException if something that was deleted cannot come back
      */
     public void requireComplete() throws IOException {
-        if (dataMissing || !plan.complete()) {
-            throw new IOException(
-                    dataMissing
-                            ? "the data of a volume is not back"
-                            : "some objects are not back, because you may not read their history");
+        if (dataMissing) {
+            throw new IOException("the data of a volume is not back");
+        }
+        if (plan.left().stream().anyMatch(left -> left.reason().equals(PastObject.UNDECRYPTABLE))) {
+            throw new IOException("some objects are not back, because no key decrypts them; give the servers the old key, and run the command again");
+        }
+        if (!plan.complete()) {
+            throw new IOException("some objects are not back, because you may not read their history");
         }
     }
 

@@ -11,7 +11,8 @@ import java.util.Map;
  *
  * @param revision at which the deletion began
  * @param total the number of steps on all pages
- * @param complete false if the caller may not read the history of some objects
+ * @param complete false if the caller may not read the history of some objects, or no key decrypts
+ *     some
  */
 public record UndeletePlan(
         String target,

@@ -79,7 +79,7 @@ record UndeletePlanner(
                 steps(page(allowed, from), deletion.before()),
                 allowed.size(),
                 counted(left),
-                withheld.isEmpty());
+                withheld.isEmpty() && !selection.left().containsValue(PastObject.UNDECRYPTABLE));
     }
 
     private Selection select(ObjectId target, Deletion deletion, List<String> notes)

@@ -11,6 +11,7 @@ import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.rbac.Attributes;
+import io.trireme.apiserver.registry.object.Undecryptable;
 import io.trireme.store.Revision;
 
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -203,5 +205,24 @@ final class UndeletePlannerTest {
         }
         assertEquals("events", kinds.require("events.events.k8s.io").stored().toString());
         assertThrows(ApiStatusException.class, () -> kinds.require("deployments.app"));
+    }
+
+    @Test
+    void planWithoutASecretThatNoKeyDecryptsIsIncomplete() throws IOException {
+        history.put(SHOP, "{}");
+        history.put(
+                "core/secrets/shop/password",
+                "{metadata: {annotations: {%s: 'true'}}}".formatted(Undecryptable.ANNOTATION));
+        history.delete(SHOP);
+
+        UndeletePlan plan = plan(SHOP, 0);
+
+        assertEquals(List.of("shop"), names(plan));
+        assertFalse(plan.complete());
+        var failed =
+                assertThrows(
+                        IOException.class,
+                        new Undelete(null, plan, null, Duration.ZERO)::requireComplete);
+        assertTrue(failed.getMessage().contains("no key decrypts them"), failed::getMessage);
     }
 }
