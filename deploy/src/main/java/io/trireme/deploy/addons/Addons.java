@@ -278,6 +278,12 @@ public final class Addons {
         }
     }
 
+    /** The add-on that has applied an object, by its label. */
+    public static Optional<String> findOwner(ObjectNode object) {
+        return Optional.of(object.at("/metadata/labels").path(Ownership.LABEL).asString(""))
+                .filter(name -> !name.isEmpty());
+    }
+
     private boolean isServed(GroupVersionKind kind) {
         return catalog.definitions().stream().anyMatch(one -> one.kind().equals(kind));
     }

@@ -4,6 +4,7 @@ import io.trireme.api.definition.CustomDefinition;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.volume.LocalVolumeProtocol;
 import io.trireme.client.ApiClientException;
+import io.trireme.deploy.addons.Addons;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -90,10 +92,27 @@ public final class Undelete {
         plan.left()
                 .forEach(
                         left -> print("skip", left.count() + " " + left.resource(), left.reason()));
+        warnOfAddons();
         out.println();
         out.flush();
         requireNamespace();
         return !pending.isEmpty();
+    }
+
+    /** An add-on repairs its claims and StatefulSets within seconds, which gives empty volumes. */
+    private void warnOfAddons() {
+        if (plan.steps().stream().noneMatch(step -> step.is("persistentvolumes"))) {
+            return;
+        }
+        var addons = new TreeSet<String>();
+        plan.steps().forEach(step -> Addons.findOwner(step.object()).ifPresent(addons::add));
+        for (String addon : addons) {
+            print(
+                    "note",
+                    "add-on " + addon,
+                    "it creates its objects again by itself, and a new claim gets an empty volume. If `trireme addon list` has it, first run `trireme addon remove %s --keep-objects`, and delete the new claims with their workloads. Then undelete with --revision %d, and add it again"
+                            .formatted(addon, plan.revision()));
+        }
     }
 
     private void schedule(Restoration restoration, Restoration.State state, boolean underway) {
@@ -199,10 +218,12 @@ public final class Undelete {
             throw new IOException("the data of a volume is not back");
         }
         if (plan.left().stream().anyMatch(left -> left.reason().equals(PastObject.UNDECRYPTABLE))) {
-            throw new IOException("some objects are not back, because no key decrypts them; give the servers the old key, and run the command again");
+            throw new IOException(
+                    "some objects are not back, because no key decrypts them; give the servers the old key, and run the command again");
         }
         if (!plan.complete()) {
-            throw new IOException("some objects are not back, because you may not read their history");
+            throw new IOException(
+                    "some objects are not back, because you may not read their history");
         }
     }
 

@@ -170,4 +170,22 @@ final class UndeleteTest {
         undelete(List.of(step("jobs.batch", job.formatted("2999-01-01T00:00:00Z"))));
         assertEquals(Set.of("/r/secrets", "/r/jobs.batch"), stored.keySet());
     }
+
+    @Test
+    void planNamesTheAddonThatHasReplacedAClaim() {
+        String claim = "{metadata: {labels: {trireme.io/addon: db}}}";
+        stored.put("/api/v1/namespaces/shop/persistentvolumeclaims/data", FakeHistory.tree(claim));
+        var steps =
+                List.of(
+                        step(
+                                "persistentvolumes",
+                                "{spec: {claimRef: {namespace: shop, name: data}}}"),
+                        step("persistentvolumeclaims", claim));
+
+        assertThrows(IOException.class, () -> undelete(steps));
+
+        assertTrue(out.toString().contains("replaced  persistentvolumes"), out::toString);
+        assertTrue(
+                out.toString().contains("`trireme addon remove db --keep-objects`"), out::toString);
+    }
 }
