@@ -1,5 +1,6 @@
 package io.trireme.deploy.settings;
 
+import io.trireme.api.io.Durable;
 import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigSource;
@@ -16,6 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -42,6 +45,10 @@ public final class SettingsFollower implements AutoCloseable {
     private final OwnSettings own;
     private final SettingsStore stored;
     private final InstantSource clock;
+
+    /** This file exists until a quorum has confirmed a copy that was taken at a start. */
+    private final Path unconfirmed;
+
     private final RetryLoop loop =
             new RetryLoop("settings", "cannot follow the cluster settings", PERIOD, this::step);
 
@@ -55,6 +62,8 @@ public final class SettingsFollower implements AutoCloseable {
         this.own = new OwnSettings(loaded, target);
         this.stored = new SettingsStore(store);
         this.clock = clock;
+        this.unconfirmed =
+                own.config().pkiDir().resolve(own.config().name() + "-settings.unconfirmed");
     }
 
     /**
@@ -64,7 +73,7 @@ public final class SettingsFollower implements AutoCloseable {
      */
     public void adoptAtStart() {
         try {
-            adopt();
+            adoptUnconfirmed();
         } catch (IOException | ConfigException | StoreException e) {
             log.atWarn()
                     .addKeyValue("reason", e.getMessage())
@@ -72,21 +81,52 @@ public final class SettingsFollower implements AutoCloseable {
         }
     }
 
-    private void adopt() throws IOException {
-        if (!mayReopen || own.copy().isPresent()) {
-            return;
-        }
-        Optional<ClusterSettings> settings =
-                find(Consistency.SERIALIZABLE).filter(one -> !one.entries().isEmpty());
+    /** There is no quorum yet, and the store may still replay its log, so they can be outdated. */
+    private void adoptUnconfirmed() throws IOException {
+        Optional<ClusterSettings> settings = findFirstSettings();
         if (settings.isPresent()) {
             // After a failure, the remedy could restart all servers at once.
             mayReopen = false;
+            Durable.write(unconfirmed, "");
             own.keep(settings.get());
-            log.atInfo()
-                    .addKeyValue("keys", settings.get().entries().keySet())
-                    .log("cluster settings received; opening the server again");
-            throw new SettingsAdoptedException();
+            throw adopted(settings.get());
         }
+    }
+
+    private void adoptConfirmed() throws IOException {
+        if (!mayReopen || (findFirstSettings().isEmpty() && Files.notExists(unconfirmed))) {
+            return;
+        }
+        own.locked(
+                () -> {
+                    ClusterSettings settings = current();
+                    mayReopen = false;
+                    // A change that has reached this server restarts it as needed.
+                    boolean outdated =
+                            own.copy().flatMap(SettingsCopy::trial).isEmpty()
+                                    && !settings.keysDifferingFrom(own.committed()).isEmpty();
+                    if (outdated) {
+                        own.keep(settings);
+                    }
+                    Files.deleteIfExists(unconfirmed);
+                    if (outdated) {
+                        throw adopted(settings);
+                    }
+                });
+    }
+
+    /** The settings in this server's store, if it has no copy yet. */
+    private Optional<ClusterSettings> findFirstSettings() {
+        return own.copy().isPresent()
+                ? Optional.empty()
+                : find(Consistency.SERIALIZABLE).filter(one -> !one.entries().isEmpty());
+    }
+
+    private static SettingsAdoptedException adopted(ClusterSettings settings) {
+        log.atInfo()
+                .addKeyValue("keys", settings.entries().keySet())
+                .log("cluster settings received; opening the server again");
+        return new SettingsAdoptedException();
     }
 
     /**
@@ -100,7 +140,7 @@ public final class SettingsFollower implements AutoCloseable {
 
     Duration step() throws IOException {
         try {
-            adopt();
+            adoptConfirmed();
         } catch (SettingsAdoptedException e) {
             reopen.accept(e);
             return PERIOD;
@@ -129,7 +169,8 @@ public final class SettingsFollower implements AutoCloseable {
         own.locked(
                 () -> {
                     var _ = find(Consistency.LINEARIZABLE);
-                    if (!changing.getAsBoolean()) {
+                    // The next step adopts the first settings, which may need a restart.
+                    if (!changing.getAsBoolean() && (!mayReopen || findFirstSettings().isEmpty())) {
                         own.follow(current());
                     }
                 });

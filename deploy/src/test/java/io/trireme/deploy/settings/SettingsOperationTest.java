@@ -16,10 +16,15 @@ import io.trireme.deploy.operations.Task;
 import io.trireme.deploy.operations.TaskSource;
 import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.status.SettingsReport;
+import io.trireme.store.AnswerSpace;
 import io.trireme.store.Bytes;
+import io.trireme.store.Consistency;
 import io.trireme.store.KeyRange;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
+import io.trireme.store.Revision;
+import io.trireme.store.Store;
+import io.trireme.store.memory.ForwardingStore;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.AfterEach;
@@ -36,12 +41,28 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /** The tasks of a change, run one by one for servers that share a store in memory. */
 final class SettingsOperationTest {
     @TempDir private Path directory;
     private final InMemoryStore store = new InMemoryStore();
     private final SortedMap<String, FakeServer> servers = new TreeMap<>();
+
+    /** While present, serializable reads see this revision, as on a member that replays its log. */
+    private Optional<Revision> replayedTo = Optional.empty();
+
+    private final Store member =
+            new ForwardingStore(store) {
+                @Override
+                public RangeOutcome range(RangeRequest request, AnswerSpace space) {
+                    boolean stale =
+                            replayedTo.isPresent()
+                                    && request.consistency() == Consistency.SERIALIZABLE;
+                    return store.range(stale ? request.at(replayedTo.get()) : request, space);
+                }
+            };
 
     private final class FakeServer implements SettingsTarget {
         final ConfigSource source;
@@ -53,7 +74,7 @@ final class SettingsOperationTest {
             this.source = source;
             var loaded = source.load();
             retention = loaded.config().backups().retention();
-            follower = new SettingsFollower(loaded, store, this, InstantSource.system());
+            follower = new SettingsFollower(loaded, member, this, InstantSource.system());
             operation =
                     new SettingsOperation(
                             follower, SettingsOperationTest.this::reports, InstantSource.system());
@@ -227,5 +248,39 @@ final class SettingsOperationTest {
                 "it needs a restart for lease-duration",
                 servers.get("b").follower.report().problem());
         assertEquals("", start("b").follower.report().problem());
+    }
+
+    private void changeTwiceAndReplayOnlyTheFirst() throws Exception {
+        for (String value : List.of("9s", "10s")) {
+            Revision before = store.currentRevision();
+            replayedTo = Optional.empty();
+            run(set("lease-duration=" + value).steps().get(4).task());
+            replayedTo = Optional.of(before);
+        }
+    }
+
+    @Test
+    void serverThatReplaysItsLogAdoptsTheNewestSettings() throws Exception {
+        changeTwiceAndReplayOnlyTheFirst();
+
+        var _ = start("c").follower.step();
+
+        assertEquals("10s", start("c").follower.report().values().get("lease-duration").text());
+    }
+
+    @Test
+    void serverThatStartedWithOlderSettingsFromItsStoreOpensAgain() throws Exception {
+        changeTwiceAndReplayOnlyTheFirst();
+        assertThrows(SettingsAdoptedException.class, start("c").follower::adoptAtStart);
+        var reopened = new CountDownLatch(1);
+
+        try (SettingsFollower follower = start("c").follower) {
+            follower.adoptAtStart();
+            follower.start(() -> false, _ -> reopened.countDown());
+            assertTrue(reopened.await(20, TimeUnit.SECONDS));
+        }
+
+        start("c").follower.adoptAtStart();
+        assertEquals("10s", start("c").follower.report().values().get("lease-duration").text());
     }
 }
