@@ -14,6 +14,7 @@ import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.cluster.LocalSettings;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
 import io.trireme.store.backup.BackupReader;
@@ -41,7 +42,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -172,11 +172,11 @@ final class ArchiveIT {
     private Map<String, String> restoredVersions(Path from, Path key, long revision)
             throws IOException {
         var versions = new TreeMap<String, String>();
-        try (var source = ArchiveSource.open(new ArchiveUrl.Directory(from))) {
+        try (var source = ArchiveSource.open(new ArchiveUrl.Directory(from), _ -> {})) {
             var replay =
                     new Replay(
                             source,
-                            Optional.of(RecoveryKey.read(key)),
+                            RecoveryKeys.read(List.of(key)),
                             Files.createTempDirectory(root, "work"),
                             _ -> {});
             BackupReader.read(

@@ -8,6 +8,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.loop.RetryLoop;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.store.Bytes;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.Consistency;
@@ -44,6 +45,7 @@ public final class Archive implements AutoCloseable {
     private final Encryption encryption;
     private final LocalArchive files;
     private final FullBackups fulls;
+    private final Sealer sealer;
     private final Follower follower;
     private final RetryLoop following;
     private final RetryLoop maintenance;
@@ -67,7 +69,8 @@ public final class Archive implements AutoCloseable {
                         new BackupDirectory(config).archive(),
                         config.backups().archive().sizeBytesMax());
         this.fulls = new FullBackups(config, store, files, clock, free);
-        this.follower = new Follower(store, files, fulls, clock, this::purgeFloor);
+        this.sealer = new Sealer(config, files, clock);
+        this.follower = new Follower(store, files, fulls, sealer, clock, this::purgeFloor);
         this.following = new RetryLoop("archive", "archive is paused", SECOND, this::follow);
         this.maintenance =
                 new RetryLoop(
@@ -95,6 +98,7 @@ public final class Archive implements AutoCloseable {
                                                         store,
                                                         files,
                                                         follower,
+                                                        sealer,
                                                         this::purgeFloor,
                                                         clock),
                                                 rehearsals.apply("rehearsed-off-site")));
@@ -186,7 +190,7 @@ public final class Archive implements AutoCloseable {
                 && rehearsal.isDue()
                 && follower.await(store.currentRevision())) {
             try (var source = ArchiveSource.at(new ArchiveUrl.Directory(files.directory()))) {
-                if (!rehearsal.run(source, Optional.empty(), files.catalog().lastRevision())) {
+                if (!rehearsal.run(source, RecoveryKeys.NONE, files.catalog().lastRevision())) {
                     follower.takeFull();
                 }
             }

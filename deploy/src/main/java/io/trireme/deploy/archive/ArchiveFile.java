@@ -6,6 +6,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,24 +16,36 @@ import java.util.regex.Pattern;
  *
  * @param after the revision before its first change; equal to {@code last} unless it has changes
  * @param time when the archive had seen everything up to {@code last}
+ * @param label what a marker says; empty for other files
  */
-record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeBytes) {
+record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeBytes, String label) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
     private static final Pattern NAME =
-            Pattern.compile("(changes|full|secrets)-(\\d{19})-(\\d{19})-([\\dT.]{19}Z)");
+            Pattern.compile(
+                    "(changes|full|key|secrets)-(\\d{19})-(\\d{19})-([\\dT.]{19}Z)(?:-([0-9a-f]{1,32}))?");
 
     enum Kind {
         FULL,
         CHANGES,
         /** The segment that a server appends to. Its name has only {@code after}. */
         OPEN,
-        SECRETS
+        /** The keys and settings for the revisions from {@code last} on. */
+        SECRETS,
+        /**
+         * A marker: the revisions above {@code after} are sealed with the recovery key whose id is
+         * the label. A chain that begins at {@code last} or later needs no other key.
+         */
+        KEY
     }
 
     ArchiveFile {
         time = time.truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    ArchiveFile(Kind kind, long after, long last, Instant time, long sizeBytes) {
+        this(kind, after, last, time, sizeBytes, "");
     }
 
     /** Empty for any other file, and for an open segment. */
@@ -46,7 +59,8 @@ record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeByte
                                     Long.parseLong(parts.group(3)),
                                     Long.parseLong(parts.group(2)),
                                     TIME.parse(parts.group(4), Instant::from),
-                                    sizeBytes))
+                                    sizeBytes,
+                                    Objects.requireNonNullElse(parts.group(5), "")))
                     : Optional.empty();
         } catch (DateTimeParseException | NumberFormatException _) {
             return Optional.empty();
@@ -69,15 +83,28 @@ record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeByte
                 ? String.format(Locale.ROOT, "open-%019d", after)
                 : String.format(
                         Locale.ROOT,
-                        "%s-%019d-%019d-%s",
+                        "%s-%019d-%019d-%s%s",
                         kind.name().toLowerCase(Locale.ROOT),
                         last,
                         after,
-                        TIME.format(time));
+                        TIME.format(time),
+                        label.isEmpty() ? "" : "-" + label);
     }
 
     boolean isSegment() {
         return kind == Kind.CHANGES || kind == Kind.OPEN;
+    }
+
+    /** Whether it holds keys and values of the store. */
+    boolean hasData() {
+        return kind == Kind.FULL || isSegment();
+    }
+
+    /**
+     * Whether it makes another file obsolete, by being newer and applying from no later revision.
+     */
+    boolean supersedes(ArchiveFile other) {
+        return other.kind == kind && other.after >= after && !other.name().equals(name());
     }
 
     ArchiveFile closed() {

@@ -2,7 +2,7 @@ package io.trireme.deploy.archive;
 
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** One cluster's archive, opened for reading: a server's own directory, or one off site. */
@@ -28,20 +29,28 @@ public final class ArchiveSource implements AutoCloseable {
         this.sealed = sealed;
     }
 
-    /** A stretch that can be restored, in the archive at a URL. */
+    /**
+     * A stretch that can be restored, in the archive at a URL.
+     *
+     * @param recoveryKeys the ids of all keys that a restore needs; empty if they were not recorded
+     */
     public record Stretch(
             String url,
             long firstRevision,
             Instant firstTime,
             long lastRevision,
-            Instant lastTime) {}
+            Instant lastTime,
+            List<String> recoveryKeys) {}
+
+    /** The changes that are missing between two moments that can be restored. */
+    public record Gap(long afterRevision, Instant from, long untilRevision, Instant until) {}
 
     /**
      * Opens the archive at a URL, or the only one below it.
      *
      * @throws ConfigException if there is none, or several
      */
-    public static ArchiveSource open(ArchiveUrl url) throws IOException {
+    public static ArchiveSource open(ArchiveUrl url, Consumer<String> notes) throws IOException {
         List<ArchiveUrl> found = find(url);
         if (found.size() > 1) {
             throw new ConfigException(
@@ -53,6 +62,9 @@ public final class ArchiveSource implements AutoCloseable {
                                             .map(one -> "\n  " + one)
                                             .collect(Collectors.joining())));
         }
+        if (!found.getFirst().equals(url)) {
+            notes.accept("Reading the archive " + found.getFirst() + ".");
+        }
         return at(found.getFirst());
     }
 
@@ -61,20 +73,27 @@ public final class ArchiveSource implements AutoCloseable {
         var stretches = new ArrayList<Stretch>();
         for (ArchiveUrl one : find(url)) {
             try (var source = at(one)) {
-                source.catalog(0)
-                        .spans()
-                        .forEach(
-                                span ->
-                                        stretches.add(
-                                                new Stretch(
-                                                        one.toString(),
-                                                        span.first().value(),
-                                                        span.firstTime(),
-                                                        span.last().value(),
-                                                        span.lastTime())));
+                stretches.addAll(source.stretches());
             }
         }
         return stretches;
+    }
+
+    /** What can be restored from this archive, oldest first. */
+    public List<Stretch> stretches() throws IOException {
+        return new Stretches(url.toString(), catalog(0), sealed).all();
+    }
+
+    /** The gaps between this archive's chains, oldest first. */
+    public List<Gap> gaps() throws IOException {
+        List<Catalog.Chain> chains = catalog(0).chains();
+        var gaps = new ArrayList<Gap>();
+        for (int i = 1; i < chains.size(); i++) {
+            ArchiveFile end = chains.get(i - 1).end();
+            ArchiveFile next = chains.get(i).full();
+            gaps.add(new Gap(end.last(), end.time(), next.last(), next.time()));
+        }
+        return gaps;
     }
 
     private static List<ArchiveUrl> find(ArchiveUrl url) throws IOException {
@@ -172,24 +191,31 @@ public final class ArchiveSource implements AutoCloseable {
     }
 
     /** Opens a file's content; a sealed one needs the key. */
-    InputStream read(ArchiveFile file, Optional<RecoveryKey> key) throws IOException {
+    InputStream read(ArchiveFile file, RecoveryKeys keys) throws IOException {
         try {
             return sealed
                     ? SealedFile.unseal(
-                            storage.read(file.name() + SealedFile.SUFFIX),
-                            file.name(),
-                            key.orElseThrow())
+                            storage.read(file.name() + SealedFile.SUFFIX), file.name(), keys)
                     : storage.read(file.name());
         } catch (NoSuchFileException _) {
             if (file.kind() == ArchiveFile.Kind.OPEN) {
                 // A running server has closed the segment, and so renamed it.
                 for (ArchiveFile closed : catalog(file.last()).all(ArchiveFile.Kind.CHANGES)) {
                     if (closed.after() == file.after()) {
-                        return read(closed, key);
+                        return read(closed, keys);
                     }
                 }
             }
             throw new DamagedFileException(file.name(), "is missing");
+        }
+    }
+
+    /** Reads a small file whole; empty if it is missing, damaged or sealed with another key. */
+    Optional<byte[]> findContent(ArchiveFile file, RecoveryKeys keys) throws IOException {
+        try (InputStream in = read(file, keys)) {
+            return Optional.of(in.readAllBytes());
+        } catch (DamagedFileException _) {
+            return Optional.empty();
         }
     }
 

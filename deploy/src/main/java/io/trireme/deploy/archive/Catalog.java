@@ -60,10 +60,51 @@ record Catalog(List<ArchiveFile> files) {
         return all(kind).reversed().stream().findFirst();
     }
 
+    /** The secrets that were current at a revision. */
+    Optional<ArchiveFile> findSecrets(long revision) {
+        return all(ArchiveFile.Kind.SECRETS).reversed().stream()
+                .filter(file -> file.last() <= revision)
+                .findFirst();
+    }
+
+    /**
+     * The secrets that may serve a restore to a revision, the best first. Earlier ones than the
+     * revision's own never do, since they may lack a key.
+     */
+    List<ArchiveFile> secretsForRestore(long revision) {
+        long own = findSecrets(revision).map(ArchiveFile::last).orElse(0L);
+        List<ArchiveFile> usable =
+                all(ArchiveFile.Kind.SECRETS).stream().filter(file -> file.last() >= own).toList();
+        // Release 0.3.0, which recorded no keys, sealed some time after a change.
+        return Stream.concat(
+                        usable.reversed().stream().filter(file -> findKey(file.last()).isEmpty()),
+                        usable.stream())
+                .distinct()
+                .toList();
+    }
+
+    /** The marker of the recovery key that sealed a revision; release 0.3.0 wrote none. */
+    Optional<ArchiveFile> findKey(long revision) {
+        return all(ArchiveFile.Kind.KEY).reversed().stream()
+                .filter(file -> file.after() < revision)
+                .findFirst();
+    }
+
+    /** The ids of the recovery keys that are known to have sealed these revisions. */
+    List<String> keyIds(long first, long last) {
+        return Stream.concat(
+                        findKey(first).stream(),
+                        all(ArchiveFile.Kind.KEY).stream()
+                                .filter(file -> file.after() >= first && file.after() < last))
+                .map(ArchiveFile::label)
+                .distinct()
+                .toList();
+    }
+
     /** The newest revision in any file, whether it can be restored or not. */
     long lastRevision() {
         return files.stream()
-                .filter(file -> file.kind() != ArchiveFile.Kind.SECRETS)
+                .filter(ArchiveFile::hasData)
                 .mapToLong(ArchiveFile::last)
                 .max()
                 .orElse(0);
@@ -136,17 +177,17 @@ record Catalog(List<ArchiveFile> files) {
                         || without(before(fulls.get(first))).sizeBytes() > sizeBytesMax)) {
             first++;
         }
-        List<ArchiveFile> secrets = all(ArchiveFile.Kind.SECRETS);
-        return Stream.concat(
-                        fulls.isEmpty()
-                                ? Stream.empty()
-                                : files.stream().filter(before(fulls.get(first))),
-                        secrets.stream().limit(Math.max(0, secrets.size() - 1)))
-                .sorted(Comparator.comparing(ArchiveFile::kind))
-                .toList();
+        return fulls.isEmpty()
+                ? List.of()
+                : files.stream()
+                        .filter(before(fulls.get(first)))
+                        .sorted(Comparator.comparing(ArchiveFile::kind))
+                        .toList();
     }
 
-    private static Predicate<ArchiveFile> before(ArchiveFile full) {
+    private Predicate<ArchiveFile> before(ArchiveFile full) {
+        long secrets = findSecrets(full.last()).map(ArchiveFile::after).orElse(0L);
+        long key = findKey(full.last()).map(ArchiveFile::after).orElse(0L);
         return file ->
                 switch (file.kind()) {
                     case FULL ->
@@ -154,12 +195,14 @@ record Catalog(List<ArchiveFile> files) {
                                     || (file.last() == full.last()
                                             && file.time().isBefore(full.time()));
                     case CHANGES -> file.last() <= full.last();
-                    case OPEN, SECRETS -> false;
+                    case SECRETS -> file.after() < secrets;
+                    case KEY -> file.after() < key;
+                    case OPEN -> false;
                 };
     }
 
     /** Selects the files with values from before a revision. */
     static Predicate<ArchiveFile> purgedBy(long floor) {
-        return file -> file.kind() != ArchiveFile.Kind.SECRETS && file.after() < floor;
+        return file -> file.hasData() && file.after() < floor;
     }
 }

@@ -1,6 +1,6 @@
 package io.trireme.deploy.archive;
 
-import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
@@ -43,7 +43,7 @@ final class ChainReplay {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
     private final ArchiveSource source;
-    private final Optional<RecoveryKey> key;
+    private final RecoveryKeys recoveryKeys;
     private final Path work;
     private final Consumer<String> progress;
     private final int keysMax;
@@ -57,13 +57,13 @@ final class ChainReplay {
 
     ChainReplay(
             ArchiveSource source,
-            Optional<RecoveryKey> key,
+            RecoveryKeys recoveryKeys,
             Path work,
             Consumer<String> progress,
             int keysMax) {
         this.keysMax = keysMax;
         this.source = source;
-        this.key = key;
+        this.recoveryKeys = recoveryKeys;
         this.work = work;
         this.progress = progress;
     }
@@ -112,7 +112,7 @@ final class ChainReplay {
 
     private Path download(ArchiveFile segment) throws IOException {
         Path path = work.resolve(segment.name());
-        try (InputStream in = source.read(segment, key)) {
+        try (InputStream in = source.read(segment, recoveryKeys)) {
             Files.copy(in, path, StandardCopyOption.REPLACE_EXISTING);
         }
         return path;
@@ -152,7 +152,7 @@ final class ChainReplay {
             var _ =
                     merged.isPresent()
                             ? BackupReader.read(merged.get(), merger)
-                            : FullBackup.read(full.name(), source.read(full, key), merger);
+                            : FullBackup.read(full.name(), source.read(full, recoveryKeys), merger);
             overlay.finish(merger.writer()::writeKey);
             var _ = merger.writer().finish();
         } catch (UncheckedIOException e) {

@@ -62,6 +62,7 @@ final class Follower {
     private final Store store;
     private final LocalArchive files;
     private final FullBackups fulls;
+    private final Sealer sealer;
     private final InstantSource clock;
     private final Supplier<Revision> purgeFloor;
     private final Map<LeaseId, Long> leaseSeconds = new HashMap<>();
@@ -78,17 +79,21 @@ final class Follower {
     private long seen;
     private Instant seenAt = Instant.EPOCH;
     private long flushedNanos;
+    private long keysCheckedNanos;
+    private boolean keysChanged;
     private volatile boolean following;
 
     Follower(
             Store store,
             LocalArchive files,
             FullBackups fulls,
+            Sealer sealer,
             InstantSource clock,
             Supplier<Revision> purgeFloor) {
         this.store = store;
         this.files = files;
         this.fulls = fulls;
+        this.sealer = sealer;
         this.clock = clock;
         this.purgeFloor = purgeFloor;
     }
@@ -108,9 +113,9 @@ final class Follower {
      */
     void follow(Runnable onFollowing) throws IOException, InterruptedException {
         ArchiveFile start = prepare();
-        fulls.sealSecrets();
         lock.lock();
         try {
+            sealer.resumeAfter(start);
             pending.clear();
             pendingBytes = 0;
             written = start.last();
@@ -145,7 +150,7 @@ final class Follower {
         if (!started) {
             files.deleteUnfinished();
             started = true;
-            if (files.catalog().files().stream().anyMatch(file -> file.last() > current)) {
+            if (files.catalog().lastRevision() > current) {
                 setAside();
             }
         }
@@ -202,7 +207,7 @@ final class Follower {
         }
         if (changes.stream().anyMatch(one -> one.change().key().startsWith(PastKeys.PREFIX))) {
             // A restore needs a new encryption key as soon as the changes that use it.
-            fulls.sealSecrets();
+            resealLater();
         }
         add(changes, progress.value(), now);
         if (!events.isEmpty() && events.size() < BACKLOG_EVENTS) {
@@ -251,8 +256,11 @@ final class Follower {
                 seen = change.revision();
             }
             seen = Math.max(seen, progress);
+            if (System.nanoTime() - keysCheckedNanos >= FLUSH.toNanos()) {
+                checkKeys();
+            }
             if (System.nanoTime() - flushedNanos
-                    >= (pending.isEmpty() ? IDLE_FLUSH : FLUSH).toNanos()) {
+                    >= (pending.isEmpty() && !keysChanged ? IDLE_FLUSH : FLUSH).toNanos()) {
                 flush();
             }
             advanced.signalAll();
@@ -261,13 +269,20 @@ final class Follower {
         }
     }
 
+    private void checkKeys() {
+        keysCheckedNanos = System.nanoTime();
+        keysChanged |= sealer.sealIfChanged(seen);
+    }
+
     private void flush() throws IOException {
         if (following && seen > written) {
+            checkKeys();
             // Nothing may be appended behind a write that failed half way.
             following = false;
             files.append(written, seen, seenAt, pending);
             following = true;
             written = seen;
+            keysChanged = false;
             pending.clear();
             pendingBytes = 0;
             flushedNanos = System.nanoTime();
@@ -294,7 +309,16 @@ final class Follower {
                                 "the archive has not caught up with its new full backup");
                     }
                 });
-        fulls.sealSecrets();
+        resealLater();
+    }
+
+    private void resealLater() {
+        lock.lock();
+        try {
+            sealer.invalidate();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Waits until the files hold a revision; false if that takes too long. */

@@ -1,18 +1,12 @@
 package io.trireme.deploy.archive;
 
 import io.trireme.deploy.backup.NewFile;
-import io.trireme.deploy.backup.SealedSecrets;
 import io.trireme.deploy.config.ArchiveSettings;
-import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.store.Backup;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.backup.BackupSummary;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,12 +16,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Takes the full backups of a server's archive, and keeps it within its limits. Thread-safe. */
 final class FullBackups {
-    private static final Logger log = LoggerFactory.getLogger(FullBackups.class);
 
     /** The least that the archive leaves free, as a scheduled backup does. */
     private static final long RESERVE_BYTES = 1L << 30;
@@ -119,25 +111,6 @@ final class FullBackups {
             return files.add(file.part(), ArchiveFile.Kind.FULL, summary.revision().value(), time);
         } finally {
             taking.unlock();
-        }
-    }
-
-    /** Seals the server's keys and settings into the archive, if it has a recovery key. */
-    void sealSecrets() throws IOException {
-        if (Files.notExists(RecoveryKey.file(config.pkiDir()))) {
-            return;
-        }
-        Path part = files.directory().resolve(UUID.randomUUID() + ".part");
-        try {
-            files.add(
-                    SealedSecrets.writeTo(config, part),
-                    ArchiveFile.Kind.SECRETS,
-                    store.status().revision().value(),
-                    clock.instant());
-        } catch (ConfigException e) {
-            log.atWarn()
-                    .addKeyValue("reason", e.getMessage())
-                    .log("archive has no sealed secrets; keep a copy of pki-dir for a restore");
         }
     }
 

@@ -156,12 +156,31 @@ final class LocalArchive {
         lock.lock();
         try {
             Files.move(part, path(file), StandardCopyOption.ATOMIC_MOVE);
-            catalog = catalog.without(file::equals).with(file);
+            catalog =
+                    catalog.without(old -> old.kind() == kind && old.name().equals(file.name()))
+                            .with(file);
         } finally {
             lock.unlock();
         }
         Durable.sync(directory);
         return file;
+    }
+
+    /** Adds a marker, which is an empty file, and deletes those that it supersedes. */
+    void mark(ArchiveFile marker) throws IOException {
+        lock.lock();
+        try {
+            Files.write(path(marker), new byte[0]);
+            catalog = catalog.without(marker::equals).with(marker);
+            deleteSupersededBy(marker);
+        } finally {
+            lock.unlock();
+        }
+        Durable.sync(directory);
+    }
+
+    void deleteSupersededBy(ArchiveFile file) throws IOException {
+        delete(catalog.files().stream().filter(file::supersedes).toList());
     }
 
     void delete(List<ArchiveFile> files) throws IOException {

@@ -6,6 +6,7 @@ import io.trireme.store.Store;
 import io.trireme.store.StoreException;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -19,24 +20,18 @@ final class OffSite implements AutoCloseable {
     private final Store store;
     private final UploaderClaim claim;
     private final ArchiveSource source;
-    private final RecoveryKey key;
 
     /** Without the segments before the newest full backup. */
     private final AtomicReference<Catalog> catalog = new AtomicReference<>(Catalog.EMPTY);
 
-    OffSite(Store store, UploaderClaim claim, ArchiveUrl url, RecoveryKey key) throws IOException {
+    OffSite(Store store, UploaderClaim claim, ArchiveUrl url) throws IOException {
         this.store = store;
         this.claim = claim;
         this.source = ArchiveSource.offSite(url.resolve(claim.directory()));
-        this.key = key;
     }
 
     ArchiveSource source() {
         return source;
-    }
-
-    RecoveryKey key() {
-        return key;
     }
 
     Catalog catalog() {
@@ -56,7 +51,7 @@ final class OffSite implements AutoCloseable {
                                 .orElse(Long.MAX_VALUE)));
     }
 
-    void upload(ArchiveFile file, Storage.Content content) throws IOException {
+    void upload(ArchiveFile file, RecoveryKey key, Storage.Content content) throws IOException {
         requireHeld();
         source.storage()
                 .write(
@@ -64,6 +59,21 @@ final class OffSite implements AutoCloseable {
                         SealedFile.sizeBytes(file.sizeBytes()),
                         () -> SealedFile.seal(content.open(), file.name(), key));
         catalog.updateAndGet(known -> known.without(old -> replaces(file, old)).with(file));
+        if (!file.hasData()) {
+            // An interrupted upload may have left some for changes that never arrived.
+            long end = catalog().lastRevision();
+            for (ArchiveFile old : catalog().all(file.kind())) {
+                if (file.supersedes(old)
+                        && old.after()
+                                >= (old.kind() == ArchiveFile.Kind.SECRETS ? end + 1 : end)) {
+                    delete(old);
+                }
+            }
+        }
+    }
+
+    void mark(ArchiveFile marker, RecoveryKey key) throws IOException {
+        upload(marker, key, InputStream::nullInputStream);
     }
 
     /**
@@ -112,6 +122,14 @@ final class OffSite implements AutoCloseable {
     private void delete(ArchiveFile file) throws IOException {
         requireHeld();
         source.storage().delete(file.name() + SealedFile.SUFFIX);
+        if (!file.isSegment()) {
+            catalog.updateAndGet(
+                    known ->
+                            known.without(
+                                    old ->
+                                            old.last() == file.last()
+                                                    && old.name().equals(file.name())));
+        }
     }
 
     private void requireHeld() {

@@ -2,7 +2,7 @@ package io.trireme.deploy.archive;
 
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.PrivateFolder;
-import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.store.Bytes;
 import io.trireme.store.Consistency;
 import io.trireme.store.KeyRange;
@@ -85,7 +85,7 @@ final class Rehearsal {
     }
 
     /** Rehearses a restore to a revision; returns false if the archive turned out to be wrong. */
-    boolean run(ArchiveSource source, Optional<RecoveryKey> key, long revision) throws IOException {
+    boolean run(ArchiveSource source, RecoveryKeys keys, long revision) throws IOException {
         postpone();
         Optional<byte[]> expected = findStoreDigest(new Revision(revision));
         if (expected.isEmpty()) {
@@ -95,7 +95,7 @@ final class Rehearsal {
         Path work = Files.createTempDirectory(mark.getParent(), "rehearsal.part");
         try {
             fulls.requireFree(work, 2 * store.space().inUseBytes());
-            var replay = new Replay(source, key, work, _ -> {});
+            var replay = new Replay(source, keys, work, _ -> {});
             Path backup = replay.to(new RestoreTarget.AtRevision(revision));
             MessageDigest restored = digest();
             var _ = BackupReader.read(backup, (FullBackup.Keys) entry -> add(restored, entry));

@@ -3,17 +3,20 @@ package io.trireme.deploy.archive;
 import io.trireme.deploy.backup.SealedSecrets;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Turns an archive into an ordinary backup of one revision, with its sealed secrets beside it. The
@@ -21,19 +24,19 @@ import java.util.function.Predicate;
  */
 public final class Replay {
     private final ArchiveSource source;
-    private final Optional<RecoveryKey> key;
+    private final RecoveryKeys keys;
     private final Path work;
     private final Consumer<String> progress;
     private final List<String> damage = new ArrayList<>();
+    private final Set<String> skippedSecrets = new TreeSet<>();
     private Catalog catalog = Catalog.EMPTY;
 
     /**
      * @param work an empty directory, which the caller deletes
      */
-    public Replay(
-            ArchiveSource source, Optional<RecoveryKey> key, Path work, Consumer<String> progress) {
+    public Replay(ArchiveSource source, RecoveryKeys keys, Path work, Consumer<String> progress) {
         this.source = source;
-        this.key = key;
+        this.keys = keys;
         this.work = work;
         this.progress = progress;
     }
@@ -41,22 +44,26 @@ public final class Replay {
     /**
      * Returns the backup's file.
      *
-     * @throws ConfigException if the key is wrong, or the archive does not cover the point
+     * @throws ConfigException if a recovery key is missing, or the archive does not cover the point
      * @throws DamagedFileException if a file that it needs is cut or altered
      */
     public Path to(RestoreTarget point) throws IOException {
-        if (source.isSealed() && key.isEmpty()) {
+        if (source.isSealed() && keys.isEmpty()) {
             throw new ConfigException(source.url() + " is sealed; pass --recovery-key");
         }
         Path backup = work.resolve("backup");
         list(point);
-        fetchSecrets(SealedSecrets.beside(backup));
+
         RestoreTarget wanted = point;
         while (true) {
             try {
                 long revision = resolve(wanted);
                 wanted = new RestoreTarget.AtRevision(revision);
                 Catalog.Chain chain = findChain(revision).orElseThrow();
+                if (!keys.isEmpty()) {
+                    requireKeys(source.isSealed() ? chain.full().last() : revision, revision);
+                    Files.write(SealedSecrets.beside(backup), readSecrets(revision));
+                }
                 newReplay().write(chain.until(file -> file.last() >= revision), revision, backup);
                 return backup;
             } catch (DamagedFileException e) {
@@ -68,18 +75,18 @@ public final class Replay {
                     throw e;
                 }
                 throw new DamagedFileException(
-                        String.join("; ", damage) + ";", "so " + e.getMessage());
+                        String.join("; ", damage) + ";", "so " + e.getMessage() + keyHint());
             }
         }
     }
 
     private ChainReplay newReplay() {
-        return new ChainReplay(source, key, work, progress, ChainReplay.KEYS_MAX);
+        return new ChainReplay(source, keys, work, progress, ChainReplay.KEYS_MAX);
     }
 
     /** The files that were skipped because they are damaged. */
-    List<String> damage() {
-        return damage;
+    public List<String> damage() {
+        return Stream.concat(damage.stream(), skippedSecrets.stream()).toList();
     }
 
     /** Lists the older segments, which can be many, only if they may be needed. */
@@ -118,23 +125,74 @@ public final class Replay {
                                                                         file.name() + " ")));
     }
 
-    /** It is the first file to be opened, so a wrong key is not taken for damage. */
-    private void fetchSecrets(Path target) throws IOException {
+    /** Where no key is recorded, a file that another key sealed looks damaged. */
+    private String keyHint() {
+        boolean recorded =
+                catalog.files().stream()
+                        .filter(ArchiveFile::hasData)
+                        .findFirst()
+                        .flatMap(oldest -> catalog.findKey(oldest.last()))
+                        .isPresent();
+        return source.isSealed() && !recorded
+                ? "\nIf the recovery key was replaced, pass the old and the new one, each with --recovery-key."
+                : "";
+    }
+
+    /**
+     * The id of the recovery key that the archive used last, after {@link #to}. It is "unknown" if
+     * it was not recorded and is none of the given keys.
+     */
+    public Optional<String> findNewestKeyId() throws IOException {
+        Optional<String> recorded =
+                catalog.findNewest(ArchiveFile.Kind.KEY).map(ArchiveFile::label);
         Optional<ArchiveFile> secrets = catalog.findNewest(ArchiveFile.Kind.SECRETS);
-        if (key.isEmpty()) {
-            return;
+        if (recorded.isPresent() || secrets.isEmpty() || !source.isSealed()) {
+            return recorded;
         }
-        if (secrets.isEmpty()) {
+        for (RecoveryKey key : keys.all()) {
+            if (source.findContent(secrets.get(), RecoveryKeys.of(key)).isPresent()) {
+                return Optional.of(key.id());
+            }
+        }
+        return Optional.of("unknown");
+    }
+
+    private void requireKeys(long first, long last) {
+        List<String> missing =
+                catalog.keyIds(first, last).stream().filter(id -> keys.find(id).isEmpty()).toList();
+        if (!missing.isEmpty()) {
+            throw new ConfigException(
+                    "%s was sealed with another recovery key: revision %d needs the key %s, but you passed %s. Repeat --recovery-key for each key; `trireme archive list` shows which key opens what"
+                            .formatted(
+                                    source.url(),
+                                    last,
+                                    String.join(" and ", missing),
+                                    String.join(" and ", keys.ids())));
+        }
+    }
+
+    /** It is the first file to be opened, so a wrong key is not taken for damage. */
+    private byte[] readSecrets(long revision) throws IOException {
+        List<ArchiveFile> candidates = catalog.secretsForRestore(revision);
+        if (candidates.isEmpty()) {
             throw new ConfigException(source.url() + " has no file of sealed secrets");
         }
-        try (InputStream in = source.read(secrets.get(), key)) {
-            Files.copy(in, target);
-        } catch (DamagedFileException e) {
-            throw new ConfigException(
-                    "%s was sealed with another recovery key, or its file %s is damaged"
-                            .formatted(source.url(), secrets.get().name()),
-                    e);
+        for (ArchiveFile file : candidates) {
+            Optional<byte[]> content = source.findContent(file, keys);
+            if (content.isPresent()) {
+                return content.get();
+            }
+            if (catalog.findKey(file.last())
+                    .flatMap(marker -> keys.find(marker.label()))
+                    .isPresent()) {
+                String text = new DamagedFileException(file.name()).getMessage();
+                progress.accept("warning: " + text + "; looking for later keys and settings");
+                skippedSecrets.add(text);
+            }
         }
+        throw new ConfigException(
+                "%s was sealed with another recovery key, or its file %s is damaged%s"
+                        .formatted(source.url(), candidates.getFirst().name(), keyHint()));
     }
 
     private Optional<Catalog.Chain> findChain(long revision) {
@@ -165,6 +223,10 @@ public final class Replay {
                         .until(earlier.negate());
         if (chain.segments().isEmpty()) {
             return chain.full().last();
+        }
+        if (source.isSealed()) {
+            requireKeys(chain.end().last(), chain.end().last());
+            var _ = readSecrets(chain.end().last());
         }
         return Math.max(chain.full().last(), newReplay().lastRevisionAt(chain.end(), time));
     }

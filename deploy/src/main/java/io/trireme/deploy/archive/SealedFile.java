@@ -3,10 +3,13 @@ package io.trireme.deploy.archive;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Optional;
 
 /**
  * The form of every off-site file: a header line, then chunks sealed with the recovery key. A chunk
@@ -37,20 +40,30 @@ final class SealedFile {
     }
 
     /** The stream throws {@link DamagedFileException} before it returns a byte that is wrong. */
-    static InputStream unseal(InputStream sealed, String name, RecoveryKey key) throws IOException {
+    static InputStream unseal(InputStream sealed, String name, RecoveryKeys keys)
+            throws IOException {
         try {
             DamagedFileException.requireHeader(name, HEADER, sealed.readNBytes(HEADER.length));
         } catch (IOException e) {
             sealed.close();
             throw e;
         }
+        // A key that has failed is not tried again on each chunk.
+        var candidates = new ArrayDeque<>(keys.all());
         return new Chunks(
                 sealed,
                 new byte[0],
                 CHUNK_BYTES + OVERHEAD_BYTES,
-                (index, chunk) ->
-                        key.unseal(context(name, index), chunk)
-                                .orElseThrow(() -> new DamagedFileException(name)));
+                (index, chunk) -> {
+                    for (; !candidates.isEmpty(); candidates.remove()) {
+                        Optional<byte[]> plain =
+                                candidates.element().unseal(context(name, index), chunk);
+                        if (plain.isPresent()) {
+                            return plain.get();
+                        }
+                    }
+                    throw new DamagedFileException(name);
+                });
     }
 
     private static byte[] context(String name, long index) {

@@ -4,6 +4,7 @@ import io.trireme.deploy.config.ArchiveSettings;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
@@ -12,19 +13,12 @@ import io.trireme.store.StoreStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -41,7 +35,6 @@ final class Uploader implements AutoCloseable {
     private static final Duration UPLOAD_INTERVAL = Duration.ofMillis(1500);
 
     private static final Duration LIST_INTERVAL = Duration.ofMinutes(10);
-    private static final int SEGMENT_BYTES = 4 << 20;
 
     /**
      * @param store the store without decryption
@@ -51,6 +44,7 @@ final class Uploader implements AutoCloseable {
             Store store,
             LocalArchive files,
             Follower follower,
+            Sealer sealer,
             Supplier<Revision> purgeFloor,
             InstantSource clock) {}
 
@@ -63,14 +57,13 @@ final class Uploader implements AutoCloseable {
     private final RetryLoop maintenance;
 
     private final AtomicLong gaps = new AtomicLong();
-    private volatile Optional<OffSite> offSite = Optional.empty();
+    private volatile Optional<Transfer> transfer = Optional.empty();
     private volatile Optional<Instant> newest = Optional.empty();
     private volatile Optional<Instant> lastGap = Optional.empty();
     private volatile long purged;
 
     // Of the changes' thread.
     private Instant listed = Instant.MIN;
-    private Optional<ArchiveFile> secretsSent = Optional.empty();
 
     // Of the maintenance's thread.
     private Instant expired = Instant.MIN;
@@ -128,10 +121,10 @@ final class Uploader implements AutoCloseable {
             release();
             return POLL;
         }
-        if (!parts.follower.isFollowing() || (offSite.isEmpty() && !claim())) {
+        if (!parts.follower.isFollowing() || (transfer.isEmpty() && !claim())) {
             return POLL;
         }
-        OffSite remote = offSite.orElseThrow();
+        OffSite remote = transfer.orElseThrow().remote();
         Instant now = parts.clock.instant();
         // After a failure the files may be others than this server remembers.
         Instant lastListed = listed;
@@ -140,13 +133,8 @@ final class Uploader implements AutoCloseable {
             if (now.isAfter(lastListed.plus(LIST_INTERVAL))) {
                 remote.list();
                 lastListed = now;
-                secretsSent =
-                        secretsSent.filter(
-                                sent ->
-                                        remote.catalog().all(sent.kind()).stream()
-                                                .anyMatch(file -> file.name().equals(sent.name())));
             }
-            Duration pause = uploadNext(remote);
+            Duration pause = uploadNext(transfer.orElseThrow());
             listed = lastListed;
             return pause;
         } catch (StoreException.Unavailable e) {
@@ -158,169 +146,85 @@ final class Uploader implements AutoCloseable {
     }
 
     private boolean claim() throws IOException {
-        var key = RecoveryKey.read(RecoveryKey.file(parts.config.pkiDir()));
+
         // A URL that cannot be opened must not cost a write at each attempt.
         Storage.open(settings.offSite().orElseThrow()).close();
         Optional<UploaderClaim> claim =
                 UploaderClaim.take(parts.store, parts.config, parts.clock.instant());
         if (claim.isPresent()) {
-            offSite =
+            transfer =
                     Optional.of(
-                            new OffSite(
-                                    parts.store,
-                                    claim.get(),
-                                    settings.offSite().orElseThrow(),
-                                    key));
+                            new Transfer(
+                                    parts,
+                                    new OffSite(
+                                            parts.store,
+                                            claim.get(),
+                                            settings.offSite().orElseThrow())));
             listed = Instant.MIN;
             log.atInfo()
-                    .addKeyValue("url", offSite.orElseThrow().source().url())
+                    .addKeyValue("url", transfer.orElseThrow().remote().source().url())
                     .log("uploading the archive");
         }
         return claim.isPresent();
     }
 
     private void release() {
-        offSite.ifPresent(OffSite::close);
-        offSite = Optional.empty();
+        transfer.ifPresent(held -> held.remote().close());
+        transfer = Optional.empty();
         newest = Optional.empty();
-        secretsSent = Optional.empty();
     }
 
-    private Duration uploadNext(OffSite remote) throws IOException, InterruptedException {
-        // In this order, so that no file with a purge's own revision passes the filter.
-        Catalog own = parts.files.catalog();
-        Predicate<ArchiveFile> purgedFiles = Catalog.purgedBy(parts.purgeFloor.get().value());
-        own = own.without(purgedFiles);
-        Optional<ArchiveFile> end = remote.catalog().without(purgedFiles).findEnd();
-        newest = end.map(ArchiveFile::time);
-
-        Optional<ArchiveFile> secrets = own.findNewest(ArchiveFile.Kind.SECRETS);
-        if (secrets.isEmpty()) {
-            throw new IOException("this server could not seal its secrets; see its log");
-        }
-        if (!secrets.equals(secretsSent)) {
-            copy(secrets.get(), remote);
-            secretsSent = secrets;
-        }
-        List<ArchiveFile> segments =
-                end.isPresent() ? own.segmentsAfter(end.get().last()) : List.of();
-        if (!segments.isEmpty()) {
-            return uploadChanges(remote, segments, end.get().last())
-                    ? UPLOAD_INTERVAL
-                    : Duration.ZERO;
-        }
-        Optional<ArchiveFile> full =
-                own.findNewest(ArchiveFile.Kind.FULL)
-                        .filter(file -> file.last() > end.map(ArchiveFile::last).orElse(0L));
-        if (full.isPresent()) {
-            copy(full.get(), remote);
-            if (end.isPresent()) {
+    private Duration uploadNext(Transfer held) throws IOException, InterruptedException {
+        Transfer.Outcome outcome = held.sendNext();
+        newest = held.findRestorableEnd().map(ArchiveFile::time).or(() -> newest);
+        return switch (outcome) {
+            case IDLE -> POLL;
+            case CAUGHT_UP -> UPLOAD_INTERVAL;
+            case MORE -> Duration.ZERO;
+            case GAP -> {
+                ArchiveFile full = held.remote().catalog().findEnd().orElseThrow();
                 gaps.incrementAndGet();
-                lastGap = Optional.of(full.get().time());
+                lastGap = Optional.of(full.time());
                 log.atWarn()
-                        .addKeyValue("after", end.get().last())
-                        .addKeyValue("until", full.get().last())
+                        .addKeyValue("until", full.last())
                         .log("off-site archive missed changes; a full backup starts a new chain");
+                yield Duration.ZERO;
             }
-            return Duration.ZERO;
-        }
-        return POLL;
-    }
-
-    /** Uploads the blocks after a revision as one segment; returns whether that was all. */
-    private boolean uploadChanges(OffSite remote, List<ArchiveFile> segments, long position)
-            throws IOException, InterruptedException {
-        var out = new ByteArrayOutputStream();
-        out.write(SegmentReader.HEADER.array());
-        var blocks = new ArrayList<Block>();
-        for (ArchiveFile segment : segments) {
-            try (SegmentReader reader = parts.files.read(segment)) {
-                while (out.size() < SEGMENT_BYTES && reader.next()) {
-                    Block block = reader.block();
-                    if (blocks.isEmpty()
-                            ? block.last() > position
-                            : block.after() == blocks.getLast().last()) {
-                        out.write(reader.stored());
-                        blocks.add(block);
-                    }
-                }
-            } catch (DamagedFileException | FileNotFoundException e) {
-                replace(segment);
-                throw e;
-            }
-            if (out.size() >= SEGMENT_BYTES) {
-                break;
-            }
-        }
-        byte[] bytes = out.toByteArray();
-        Block last = blocks.getLast();
-        remote.upload(
-                new ArchiveFile(
-                        ArchiveFile.Kind.CHANGES,
-                        blocks.getFirst().after(),
-                        last.last(),
-                        last.time(),
-                        bytes.length),
-                () -> new ByteArrayInputStream(bytes));
-        newest = Optional.of(last.time());
-        return last.last() >= segments.getLast().last();
-    }
-
-    /** A segment that cannot be read would hold up all later ones; a new chain goes around it. */
-    private void replace(ArchiveFile segment) throws IOException, InterruptedException {
-        if (segment.kind() == ArchiveFile.Kind.CHANGES) {
-            parts.follower.takeFull();
-            parts.files.delete(List.of(segment));
-        }
-    }
-
-    private void copy(ArchiveFile file, OffSite remote) throws IOException {
-        remote.upload(file, () -> Files.newInputStream(parts.files.path(file)));
+        };
     }
 
     private Duration maintain() throws IOException, InterruptedException {
-        Optional<OffSite> held = offSite;
-        long floor = held.isEmpty() ? 0 : parts.purgeFloor.get().value();
-        Optional<Catalog.Chain> chain =
-                held.flatMap(
-                        remote ->
-                                remote.catalog()
-                                        .without(Catalog.purgedBy(floor))
-                                        .findChain(_ -> true));
-        if (chain.isEmpty() || !changes.problem().isEmpty()) {
-            return Duration.ofSeconds(1);
+        Optional<Transfer> held = transfer;
+        if (held.isPresent() && changes.problem().isEmpty()) {
+            maintain(held.get());
         }
-        OffSite remote = held.orElseThrow();
-        // Not before the changes up to it, which would be left out.
-        Optional<ArchiveFile> full =
-                parts.files
-                        .catalog()
-                        .findNewest(ArchiveFile.Kind.FULL)
-                        .filter(
-                                file ->
-                                        file.last() > chain.get().full().last()
-                                                && file.last() <= chain.get().end().last());
-        if (full.isPresent()) {
-            copy(full.get(), remote);
+        return Duration.ofSeconds(1);
+    }
+
+    private void maintain(Transfer held) throws IOException, InterruptedException {
+        long floor = parts.purgeFloor.get().value();
+        boolean sent = held.sendFull();
+        RecoveryKey key = parts.sealer.requireKey();
+        Optional<ArchiveFile> end = held.findRestorableEnd();
+        if (end.isEmpty()) {
+            return;
         }
         Instant now = parts.clock.instant();
-        if (full.isPresent() || floor > purged || now.isAfter(expired.plus(LIST_INTERVAL))) {
-            remote.expire(now.minus(settings.offSiteRetention()), floor);
+        if (sent || floor > purged || now.isAfter(expired.plus(LIST_INTERVAL))) {
+            held.remote().expire(now.minus(settings.offSiteRetention()), floor);
             expired = now;
             purged = floor;
         }
         if (rehearsal.isDue()
-                && !rehearsal.run(
-                        remote.source(), Optional.of(remote.key()), chain.get().end().last())) {
+                && !rehearsal.run(held.remote().source(), RecoveryKeys.of(key), end.get().last())) {
             parts.follower.takeFull();
         }
-        return Duration.ofSeconds(1);
     }
 
     @Override
     public void close() {
         maintenance.close();
         changes.close();
-        offSite.ifPresent(OffSite::close);
+        release();
     }
 }

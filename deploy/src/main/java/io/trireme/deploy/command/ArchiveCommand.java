@@ -115,7 +115,7 @@ public final class ArchiveCommand implements Runnable {
     @Command(
             name = "list",
             description =
-                    "Shows what can be restored from an archive. It needs no cluster and no key.",
+                    "Shows what can be restored from an archive, and with which recovery keys. It needs no cluster and no key.",
             mixinStandardHelpOptions = true)
     int list(
             @Parameters(
@@ -126,7 +126,9 @@ public final class ArchiveCommand implements Runnable {
             @Mixin ReportFormat output)
             throws IOException {
         List<ArchiveSource.Stretch> stretches = ArchiveSource.stretches(ArchiveUrl.parse(url));
-        var rows = new ArrayList<>(List.of(List.of("FROM", "UNTIL", "REVISIONS", "ARCHIVE")));
+        var rows =
+                new ArrayList<>(
+                        List.of(List.of("FROM", "UNTIL", "REVISIONS", "RECOVERY KEYS", "ARCHIVE")));
         stretches.forEach(
                 one ->
                         rows.add(
@@ -134,6 +136,9 @@ public final class ArchiveCommand implements Runnable {
                                         one.firstTime().toString(),
                                         one.lastTime().toString(),
                                         one.firstRevision() + "-" + one.lastRevision(),
+                                        one.recoveryKeys().isEmpty()
+                                                ? "-"
+                                                : String.join("+", one.recoveryKeys()),
                                         one.url())));
         print(output, Map.of("stretches", stretches), StatusTable.table(rows));
         return 0;

@@ -7,7 +7,7 @@ import io.trireme.deploy.archive.RestoreTarget;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.PrivateFolder;
-import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -81,17 +81,14 @@ final class RestoreSource {
                     out.flush();
                 };
         RestoreTarget point = point(progress);
-        Optional<RecoveryKey> key =
-                recoveryKey.isPresent()
-                        ? Optional.of(RecoveryKey.read(recoveryKey.get()))
-                        : Optional.empty();
+        var keys = RecoveryKeys.read(recoveryKey.stream().toList());
         Path directory = Files.createTempDirectory(workParent(), "trireme-restore-");
         var cleanup = Thread.ofPlatform().unstarted(() -> delete(directory));
         Runtime.getRuntime().addShutdownHook(cleanup);
         try {
             Path backup;
-            try (var source = ArchiveSource.open(ArchiveUrl.parse(from))) {
-                backup = new Replay(source, key, directory, progress).to(point);
+            try (var source = ArchiveSource.open(ArchiveUrl.parse(from), progress)) {
+                backup = new Replay(source, keys, directory, progress).to(point);
             }
             return restore.run(backup);
         } catch (DamagedFileException e) {

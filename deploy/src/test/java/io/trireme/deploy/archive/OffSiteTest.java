@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.store.Bytes;
 import io.trireme.store.LeaseId;
 import io.trireme.store.Operation;
@@ -37,7 +38,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -92,11 +92,11 @@ final class OffSiteTest {
     private Map<String, String> restore(Path archive, Path key, RestoreTarget point)
             throws IOException {
         var values = new TreeMap<String, String>();
-        try (var source = ArchiveSource.open(new ArchiveUrl.Directory(archive))) {
+        try (var source = ArchiveSource.open(new ArchiveUrl.Directory(archive), _ -> {})) {
             Path backup =
                     new Replay(
                                     source,
-                                    Optional.of(RecoveryKey.read(key)),
+                                    RecoveryKeys.read(List.of(key)),
                                     Files.createTempDirectory(root, "work"),
                                     _ -> {})
                             .to(point);
@@ -236,7 +236,7 @@ final class OffSiteTest {
                     server,
                     new RestoreTarget.AtRevision(old.value()),
                     "begins later");
-            try (var source = ArchiveSource.open(new ArchiveUrl.Directory(offSite))) {
+            try (var source = ArchiveSource.open(new ArchiveUrl.Directory(offSite), _ -> {})) {
                 assertEquals(
                         List.of(),
                         source.catalog(0).files().stream()
@@ -282,16 +282,15 @@ final class OffSiteTest {
             var first = UploaderClaim.take(store, server.config, Instant.EPOCH).orElseThrow();
             var second = UploaderClaim.take(store, server.config, Instant.EPOCH).orElseThrow();
             assertEquals(first.directory(), second.directory());
-            try (var stale =
-                    new OffSite(
-                            store,
-                            first,
-                            new ArchiveUrl.Directory(offSite),
-                            RecoveryKey.read(server.recoveryKey()))) {
+            try (var stale = new OffSite(store, first, new ArchiveUrl.Directory(offSite))) {
                 var file = new ArchiveFile(ArchiveFile.Kind.FULL, 1, 1, Instant.EPOCH, 0);
                 assertThrows(
                         StoreException.Unavailable.class,
-                        () -> stale.upload(file, InputStream::nullInputStream));
+                        () ->
+                                stale.upload(
+                                        file,
+                                        RecoveryKey.generate(),
+                                        InputStream::nullInputStream));
             }
             assertEquals(List.of(), TestArchive.files(offSite, ""));
             assertNotEquals(
@@ -312,12 +311,13 @@ final class OffSiteTest {
             assertEquals(SealedFile.sizeBytes(size), sealed.length);
             assertArrayEquals(
                     plain,
-                    SealedFile.unseal(new ByteArrayInputStream(sealed), "name", key)
+                    SealedFile.unseal(
+                                    new ByteArrayInputStream(sealed), "name", RecoveryKeys.of(key))
                             .readAllBytes());
             var cut = new ByteArrayInputStream(sealed, 0, sealed.length - size % 65_536 - 28);
             assertThrows(
                     DamagedFileException.class,
-                    () -> SealedFile.unseal(cut, "name", key).readAllBytes());
+                    () -> SealedFile.unseal(cut, "name", RecoveryKeys.of(key)).readAllBytes());
         }
     }
 
@@ -355,13 +355,14 @@ final class OffSiteTest {
             server.values("/k");
 
             var backups = new ArrayList<BackupSummary>();
-            try (var source = ArchiveSource.open(new ArchiveUrl.Directory(server.directory()))) {
+            try (var source =
+                    ArchiveSource.open(new ArchiveUrl.Directory(server.directory()), _ -> {})) {
                 Catalog.Chain chain = source.catalog(0).chains().getFirst();
                 server.stop();
                 server.start();
                 for (int keysMax : new int[] {0, ChainReplay.KEYS_MAX}) {
                     Path work = Files.createTempDirectory(root, "work");
-                    new ChainReplay(source, Optional.empty(), work, _ -> {}, keysMax)
+                    new ChainReplay(source, RecoveryKeys.NONE, work, _ -> {}, keysMax)
                             .write(chain, leased.value(), work.resolve("backup"));
                     backups.add(BackupReader.verify(work.resolve("backup")));
                 }

@@ -82,6 +82,14 @@ final class TestArchive implements AutoCloseable {
         return RecoveryKey.file(config.pkiDir());
     }
 
+    RecoveryKey key() throws IOException {
+        return RecoveryKey.read(recoveryKey());
+    }
+
+    String warnings() {
+        return String.join("\n", archive.status().warnings(config.name(), clock.instant()));
+    }
+
     Revision put(String key, String value) {
         return store.commit(Transaction.put(Bytes.utf8(key), Bytes.utf8(value))).revision();
     }

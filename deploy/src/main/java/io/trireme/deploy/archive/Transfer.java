@@ -1,0 +1,233 @@
+package io.trireme.deploy.archive;
+
+import io.trireme.deploy.pki.RecoveryKey;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The copying of a server's archive to the off-site directory, under one claim. It has no queue:
+ * each step compares the two catalogs. Markers and secrets go before the data that needs them. One
+ * thread calls {@link #sendNext}, and another {@link #sendFull}.
+ */
+final class Transfer {
+    private static final int SEGMENT_BYTES = 4 << 20;
+
+    /** The result of one step. */
+    enum Outcome {
+        IDLE,
+        CAUGHT_UP,
+        MORE,
+        /** A full backup was sent in place of changes that this server no longer has. */
+        GAP
+    }
+
+    private final Uploader.Parts parts;
+    private final OffSite remote;
+
+    // The own secrets that were sent last, and their name off site.
+    private Optional<ArchiveFile> secretsSent = Optional.empty();
+    private String secretsCopy = "";
+
+    Transfer(Uploader.Parts parts, OffSite remote) {
+        this.parts = parts;
+        this.remote = remote;
+    }
+
+    OffSite remote() {
+        return remote;
+    }
+
+    private Catalog unpurged(Catalog catalog) {
+        return catalog.without(Catalog.purgedBy(parts.purgeFloor().get().value()));
+    }
+
+    /** The end of the newest chain, if the present recovery key alone restores it. */
+    Optional<ArchiveFile> findRestorableEnd() {
+        Catalog there = unpurged(remote.catalog());
+        return parts.sealer()
+                .findKey()
+                .flatMap(key -> findMarker(there, key))
+                .flatMap(marker -> there.findChain(full -> full.last() >= marker.last()))
+                .map(Catalog.Chain::end);
+    }
+
+    private static Optional<ArchiveFile> findMarker(Catalog catalog, RecoveryKey key) {
+        return catalog.findNewest(ArchiveFile.Kind.KEY)
+                .filter(marker -> marker.label().equals(key.id()));
+    }
+
+    /** Sends the next changes, or the full backup that starts a chain. */
+    Outcome sendNext() throws IOException, InterruptedException {
+        // The catalog is read first, so a purge or a failed sealing that it includes is noticed.
+        Catalog own = unpurged(parts.files().catalog());
+        RecoveryKey key = parts.sealer().requireKey();
+        Optional<ArchiveFile> marker = findMarker(own, key);
+        if (marker.isEmpty()) {
+            return Outcome.IDLE;
+        }
+        Optional<ArchiveFile> end = unpurged(remote.catalog()).findEnd();
+        if (end.isPresent() && !own.segmentsAfter(end.get().last()).isEmpty()) {
+            return sendChanges(own, end.get(), key);
+        }
+        Optional<ArchiveFile> full =
+                own.findNewest(ArchiveFile.Kind.FULL)
+                        .filter(file -> file.last() > end.map(ArchiveFile::last).orElse(0L));
+        if (full.isEmpty()) {
+            return Outcome.IDLE;
+        }
+        if (full.get().last() < marker.get().last()) {
+            takeFullFrom(marker.get().last());
+            return Outcome.IDLE;
+        }
+        sendKeys(own, full.get().last(), full.get(), key);
+        copy(full.get(), full.get(), key);
+        return end.isPresent() ? Outcome.GAP : Outcome.MORE;
+    }
+
+    private void takeFullFrom(long revision) throws IOException, InterruptedException {
+        if (parts.store().status().revision().value() >= revision) {
+            parts.follower().takeFull();
+        }
+    }
+
+    /** Sends the blocks that follow the off-site end as one segment. */
+    private Outcome sendChanges(Catalog own, ArchiveFile end, RecoveryKey key)
+            throws IOException, InterruptedException {
+        List<ArchiveFile> segments = own.segmentsAfter(end.last());
+        var out = new ByteArrayOutputStream();
+        out.write(SegmentReader.HEADER.array());
+        List<Block> blocks = readBlocks(segments, end.last(), out);
+        byte[] bytes = out.toByteArray();
+        Block last = blocks.getLast();
+        var file =
+                new ArchiveFile(
+                        ArchiveFile.Kind.CHANGES,
+                        blocks.getFirst().after(),
+                        last.last(),
+                        last.time(),
+                        bytes.length);
+        sendKeys(own, end.last() + 1, file, key);
+        remote.upload(file, key, () -> new ByteArrayInputStream(bytes));
+        return last.last() >= segments.getLast().last() ? Outcome.CAUGHT_UP : Outcome.MORE;
+    }
+
+    private List<Block> readBlocks(
+            List<ArchiveFile> segments, long after, ByteArrayOutputStream out)
+            throws IOException, InterruptedException {
+        var blocks = new ArrayList<Block>();
+        for (ArchiveFile segment : segments) {
+            try (SegmentReader reader = parts.files().read(segment)) {
+                while (reader.next()) {
+                    Block block = reader.block();
+                    if (blocks.isEmpty()
+                            ? block.last() > after
+                            : block.after() == blocks.getLast().last()) {
+                        if (out.size() >= SEGMENT_BYTES) {
+                            return blocks;
+                        }
+                        out.write(reader.stored());
+                        blocks.add(block);
+                    }
+                }
+            } catch (DamagedFileException | FileNotFoundException e) {
+                replace(segment);
+                throw e;
+            }
+        }
+        return blocks;
+    }
+
+    /** A segment that cannot be read would hold up all later ones; a new chain goes around it. */
+    private void replace(ArchiveFile segment) throws IOException, InterruptedException {
+        if (segment.kind() == ArchiveFile.Kind.CHANGES) {
+            parts.follower().takeFull();
+            parts.files().delete(List.of(segment));
+        }
+    }
+
+    /**
+     * Sends the key's marker and the secrets for the revisions from {@code first} to a file's end.
+     */
+    private void sendKeys(Catalog own, long first, ArchiveFile data, RecoveryKey key)
+            throws IOException {
+        if (findMarker(remote.catalog(), key).isEmpty()) {
+            long after = Math.max(first - 1, remote.catalog().lastRevision());
+            long alone = Math.max(after + 1, findMarker(own, key).orElseThrow().last());
+            secretsSent = Optional.empty();
+            remote.mark(
+                    new ArchiveFile(ArchiveFile.Kind.KEY, after, alone, data.time(), 0, key.id()),
+                    key);
+        }
+        if (remote.catalog()
+                .findNewest(ArchiveFile.Kind.SECRETS)
+                .filter(file -> file.name().equals(secretsCopy))
+                .isEmpty()) {
+            secretsSent = Optional.empty();
+        }
+        ArchiveFile current =
+                own.secretsForRestore(first).stream()
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new IOException(
+                                                "this server's archive has no sealed secrets"));
+        sendSecrets(current, first, key);
+        for (ArchiveFile later : own.all(ArchiveFile.Kind.SECRETS)) {
+            if (later.last() > current.last() && later.last() <= data.last()) {
+                sendSecrets(later, later.last(), key);
+            }
+        }
+    }
+
+    private void sendSecrets(ArchiveFile own, long from, RecoveryKey key) throws IOException {
+        if (!secretsSent.equals(Optional.of(own))) {
+            var copy = new ArchiveFile(own.kind(), from, from, own.time(), own.sizeBytes());
+            copy(own, copy, key);
+            secretsSent = Optional.of(own);
+            secretsCopy = copy.name();
+        }
+    }
+
+    /**
+     * Sends a newer full backup within the chain, and takes one if a new recovery key has none.
+     * Returns whether it sent one.
+     */
+    boolean sendFull() throws IOException, InterruptedException {
+        RecoveryKey key = parts.sealer().requireKey();
+        Catalog there = unpurged(remote.catalog());
+        Optional<Catalog.Chain> chain = there.findChain(_ -> true);
+        Optional<ArchiveFile> marker = findMarker(there, key);
+        if (chain.isEmpty() || marker.isEmpty()) {
+            return false;
+        }
+        long sent = chain.get().full().last();
+        long earliest = marker.get().last();
+        List<ArchiveFile> newer =
+                parts.files().catalog().all(ArchiveFile.Kind.FULL).stream()
+                        .filter(file -> file.last() > sent && file.last() >= earliest)
+                        .toList();
+        if (newer.isEmpty() && sent < marker.get().last()) {
+            takeFullFrom(earliest);
+        }
+        // Not before the changes up to it, which would be left out.
+        Optional<ArchiveFile> full =
+                newer.reversed().stream()
+                        .filter(file -> file.last() <= chain.get().end().last())
+                        .findFirst();
+        if (full.isPresent()) {
+            copy(full.get(), full.get(), key);
+        }
+        return full.isPresent();
+    }
+
+    private void copy(ArchiveFile own, ArchiveFile target, RecoveryKey key) throws IOException {
+        remote.upload(target, key, () -> Files.newInputStream(parts.files().path(own)));
+    }
+}
