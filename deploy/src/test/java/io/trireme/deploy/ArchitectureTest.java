@@ -75,6 +75,16 @@ final class ArchitectureTest {
                     .resideInAnyPackage(
                             "io.trireme.store..", "io.trireme.apiserver..", "io.trireme.client..");
 
+    /** Others would let a backup's keys and settings travel apart from its data. */
+    @ArchTest
+    static final ArchRule onlyRestorePointsOpenABackupsKeys =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackage("io.trireme.deploy.backup..")
+                    .should()
+                    .dependOnClassesThat()
+                    .haveNameMatching(".*\\.(SealedSecrets|KeyringInBackup|SettingsInBackup)");
+
     private static String packages(String alternatives) {
         return "io.trireme.deploy.[" + alternatives + "]..";
     }

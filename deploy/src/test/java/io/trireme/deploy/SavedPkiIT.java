@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.pem.Pem;
 import io.trireme.deploy.cluster.LocalCluster;
-import io.trireme.deploy.encryption.BackupKeys;
+import io.trireme.deploy.pki.EncryptionKey;
 
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
@@ -60,7 +60,7 @@ final class SavedPkiIT {
                             "backup",
                             directory.resolve("b").toString(),
                             "--timeout=1m30s"));
-            Files.deleteIfExists(BackupKeys.besideLocalCluster(config.pkiDir()));
+            Files.deleteIfExists(EncryptionKey.besideLocalCluster(config.pkiDir()));
             assertEquals(config.etcdCa().toString(), json("/ETCDCTL_CACERT", "store", "env"));
         }
     }

@@ -1,6 +1,6 @@
 package io.trireme.deploy.archive;
 
-import io.trireme.deploy.backup.SealedSecrets;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.RecoveryKeys;
@@ -62,7 +62,7 @@ public final class Replay {
                 Catalog.Chain chain = findChain(revision).orElseThrow();
                 if (!keys.isEmpty()) {
                     requireKeys(source.isSealed() ? chain.full().last() : revision, revision);
-                    Files.write(SealedSecrets.beside(backup), readSecrets(revision));
+                    Files.write(RestorePoint.secretsFile(backup), readSecrets(revision));
                 }
                 newReplay().write(chain.until(file -> file.last() >= revision), revision, backup);
                 return backup;

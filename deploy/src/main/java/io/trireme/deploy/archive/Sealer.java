@@ -1,6 +1,6 @@
 package io.trireme.deploy.archive;
 
-import io.trireme.deploy.backup.SealedSecrets;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.RecoveryKey;
@@ -115,7 +115,7 @@ final class Sealer {
         Path part = files.directory().resolve(UUID.randomUUID() + ".part");
         ArchiveFile file =
                 files.add(
-                        SealedSecrets.writeTo(config, part),
+                        RestorePoint.sealTo(config, part),
                         ArchiveFile.Kind.SECRETS,
                         unchecked,
                         clock.instant());

@@ -99,13 +99,13 @@ public final class BackupDirectory {
                     .ifPresent(expired::remove);
         }
         for (Path file : expired) {
-            Files.deleteIfExists(SealedSecrets.beside(file));
+            Files.deleteIfExists(RestorePoint.secretsFile(file));
             Files.deleteIfExists(file);
         }
     }
 
     private static boolean isSealed(Path backup) {
-        return Files.exists(SealedSecrets.beside(backup));
+        return Files.exists(RestorePoint.secretsFile(backup));
     }
 
     /** Deletes what this server was writing when it was killed. */

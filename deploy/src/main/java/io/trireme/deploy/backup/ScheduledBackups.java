@@ -101,7 +101,7 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
         try {
             for (var backup : directory.own()) {
                 if (!backup.time().isAfter(clock.instant())) {
-                    sealed = Files.exists(SealedSecrets.beside(backup.file()));
+                    sealed = Files.exists(RestorePoint.secretsFile(backup.file()));
                     lastSuccess = backup.time();
                 }
             }
@@ -152,7 +152,7 @@ public final class ScheduledBackups implements MetricSource, AutoCloseable {
 
     private boolean seal(Path backup) {
         try {
-            SealedSecrets.write(config, backup);
+            RestorePoint.seal(config, backup);
             return true;
         } catch (IOException | RuntimeException e) {
             log.atWarn()

@@ -1,20 +1,15 @@
 package io.trireme.deploy.cluster;
 
-import io.trireme.deploy.backup.SealedSecrets;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.pki.EncryptionKey;
-import io.trireme.deploy.store.StoreSettings;
 import io.trireme.store.Revision;
-import io.trireme.store.backup.BackupSummary;
-import io.trireme.store.ratis.RestoredMember;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -32,37 +27,6 @@ public final class RestoredCluster {
     private RestoredCluster() {}
 
     /**
-     * What the store begins with.
-     *
-     * @param expected what the file was when it was looked at
-     * @param first the revision that the new store begins with
-     * @param secrets the old cluster's CAs, keys and settings, if they are restored too
-     * @param keys the encryption keys that the servers get
-     */
-    public record Source(
-            Path backup,
-            BackupSummary expected,
-            Revision first,
-            Optional<SealedSecrets> secrets,
-            List<EncryptionKey> keys) {
-        public Source(
-                Path backup,
-                BackupSummary expected,
-                Revision first,
-                Optional<SealedSecrets> secrets) {
-            this(backup, expected, first, secrets, List.of());
-        }
-
-        public Source(Path backup, BackupSummary expected, Revision first) {
-            this(backup, expected, first, Optional.empty());
-        }
-
-        public Source withKeys(List<EncryptionKey> found) {
-            return new Source(backup, expected, first, secrets, found);
-        }
-    }
-
-    /**
      * Makes the folder, which must be missing or empty, and all files of the cluster in it; starts
      * nothing.
      *
@@ -71,7 +35,8 @@ public final class RestoredCluster {
     public static LocalCluster make(
             LocalCluster.Place place,
             LocalCluster.Shape shape,
-            Source source,
+            RestorePoint point,
+            Revision first,
             InstantSource clock,
             RandomGenerator random)
             throws IOException {
@@ -79,34 +44,17 @@ public final class RestoredCluster {
         try (var _ = LocalCluster.lock(place.folder())) {
             requireEmpty(place.folder());
             Path mark = Files.createFile(place.folder().resolve(MARK));
-            if (source.secrets().isPresent()) {
-                source.secrets().get().shared().write(place.folder().resolve("pki"));
-            }
+            Path pkiDir = place.folder().resolve("pki");
+            point.installSecrets(pkiDir);
             var cluster = LocalCluster.prepare(place, shape, clock, random);
-            if (source.secrets().isPresent()) {
-                LocalSettings.change(cluster, source.secrets().get().settings(), List.of());
-            }
+            LocalSettings.change(cluster, point.settings(pkiDir), List.of());
             for (ClusterLayout.Member server : cluster.layout().servers()) {
-                Path file = cluster.configurationFile(server.name());
-                restoreServer(ServerConfig.load(file, List.of()), source);
+                ServerConfig config = cluster.configuration(server.name());
+                point.issueCertificates(config, clock.instant());
+                point.installData(config, first);
             }
             Files.delete(mark);
             return cluster;
-        }
-    }
-
-    /**
-     * Makes the data folder of one server, whole or not at all.
-     *
-     * @throws ConfigException if the file changed
-     */
-    public static void restoreServer(ServerConfig config, Source source) throws IOException {
-        EncryptionKey.addAll(EncryptionKey.file(config.pkiDir()), source.keys());
-        var found = RestoredMember.make(StoreSettings.of(config), source.backup(), source.first());
-        if (!found.equals(source.expected())) {
-            throw new ConfigException(
-                    "%s was changed while it was being restored; delete %s"
-                            .formatted(source.backup(), config.dataDir()));
         }
     }
 

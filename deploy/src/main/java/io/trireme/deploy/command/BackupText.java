@@ -1,25 +1,19 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.encryption.BackupKeys;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.store.backup.BackupSummary;
 
 import tools.jackson.databind.node.ObjectNode;
 
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.List;
 
 /** What people are told of a backup. */
 final class BackupText {
     private BackupText() {}
 
-    static void print(PrintWriter out, Path file, BackupSummary backup) throws IOException {
-        print(out, file.toString(), file, backup);
-    }
-
-    static void print(PrintWriter out, String name, Path file, BackupSummary backup)
-            throws IOException {
+    static void print(PrintWriter out, String name, RestorePoint point) {
+        BackupSummary backup = point.summary();
         out.println(name + " is a valid backup of a cluster's store:");
         line(out, "cluster", backup.origin().clusterId());
         line(out, "made", backup.origin().createdAt() + " by " + backup.origin().createdBy());
@@ -28,7 +22,7 @@ final class BackupText {
         line(out, "leases", Long.toString(backup.leases()));
         line(out, "size", backup.sizeBytes() + " bytes");
         line(out, "sha256", backup.sha256());
-        List<String> keys = BackupKeys.of(file).all();
+        List<String> keys = point.neededKeys();
         line(
                 out,
                 "needs",
@@ -52,7 +46,8 @@ final class BackupText {
     }
 
     /** Adds the field {@code backup} to a command's JSON result. */
-    static void put(ObjectNode result, Path file, BackupSummary backup) throws IOException {
+    static void put(ObjectNode result, RestorePoint point) {
+        BackupSummary backup = point.summary();
         ObjectNode fields = result.putObject("backup");
         fields.put("clusterId", backup.origin().clusterId())
                 .put("createdAt", backup.origin().createdAt().toString())
@@ -63,7 +58,7 @@ final class BackupText {
                 .put("leases", backup.leases())
                 .put("sizeBytes", backup.sizeBytes())
                 .put("sha256", backup.sha256());
-        BackupKeys.of(file).all().forEach(fields.putArray("encryptionKeys")::add);
+        point.neededKeys().forEach(fields.putArray("encryptionKeys")::add);
     }
 
     static void line(PrintWriter out, String what, String how) {

@@ -6,7 +6,6 @@ import io.trireme.deploy.install.Init;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.install.MachineSpec;
 import io.trireme.deploy.install.Restore;
-import io.trireme.store.backup.BackupFileException;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,6 +17,8 @@ import picocli.CommandLine.Spec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -52,8 +53,9 @@ public final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--recovery-key",
             paramLabel = "KEY",
-            description = "the old cluster's recovery.key, which --restore needs")
-    private Path recoveryKey;
+            description =
+                    "the old cluster's recovery.key, which --restore needs; repeat it if the key was replaced")
+    private List<Path> recoveryKeys = new ArrayList<>();
 
     @Mixin private RestoreSource source;
     @Mixin private InitImport imported;
@@ -71,7 +73,7 @@ public final class InitCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Optional<Duration> lifetime = Lifetime.parse(spec, ttl);
-        if ((from == null) != (recoveryKey == null)) {
+        if ((from == null) != recoveryKeys.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(), "pass --restore and --recovery-key together");
         }
@@ -82,26 +84,24 @@ public final class InitCommand implements Callable<Integer> {
                 throw new ParameterException(
                         spec.commandLine(), "--to-time and --to-revision need --restore");
             }
+            if (source.isDrill()) {
+                throw new ParameterException(spec.commandLine(), "--drill needs --restore");
+            }
             return init(Optional.empty(), lifetime);
         }
-        try {
-            return source.withBackup(
-                    from,
-                    Optional.of(recoveryKey),
-                    spec.commandLine().getErr(),
-                    backup -> {
-                        Restore restore = Restore.read(backup, recoveryKey);
-                        return init(
-                                Optional.of(
-                                        ArchiveUrl.isArchive(from)
-                                                ? restore.from(ArchiveUrl.parse(from))
-                                                : restore),
-                                lifetime);
-                    });
-        } catch (BackupFileException e) {
-            spec.commandLine().getErr().println("trireme: " + e.getMessage());
-            return RestoreOptions.EXIT_DAMAGED;
-        }
+        return source.withRestorePoint(
+                from,
+                recoveryKeys,
+                spec.commandLine().getErr(),
+                point -> {
+                    Restore restore = Restore.of(point);
+                    return init(
+                            Optional.of(
+                                    ArchiveUrl.isArchive(from)
+                                            ? restore.from(ArchiveUrl.parse(from))
+                                            : restore),
+                            lifetime);
+                });
     }
 
     private int init(Optional<Restore> restore, Optional<Duration> lifetime)

@@ -1,5 +1,6 @@
 package io.trireme.deploy.command;
 
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.importing.Import;
 import io.trireme.deploy.importing.ImportedSettings;
@@ -9,7 +10,7 @@ import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.install.MachineSpec;
 import io.trireme.deploy.install.Restore;
 import io.trireme.deploy.pki.PrivateFolder;
-import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -84,7 +85,10 @@ final class InitImport {
             Import.Converted converted = options.read(work, source.orElseThrow(), settings, out);
             options.requireComplete(converted);
             Path files = converted.write();
-            var restore = Restore.read(files.resolve(Import.BACKUP), RecoveryKey.file(files));
+            var restore =
+                    Restore.of(
+                            RestorePoint.read(
+                                    files.resolve(Import.BACKUP), RecoveryKeys.ofServer(files)));
             ImportedSettings found = converted.report().settings();
             var init =
                     new Init(

@@ -1,11 +1,11 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.cluster.RestoredCluster;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.EncryptionSettings;
 import io.trireme.deploy.config.ServerConfig;
-import io.trireme.deploy.encryption.BackupKeys;
 import io.trireme.deploy.pki.EncryptionKey;
+import io.trireme.deploy.settings.ConfiguredFiles;
 
 import picocli.CommandLine.Option;
 
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -48,8 +47,7 @@ final class RestoreKeyOptions {
      * @param server the server to restore; empty for a local cluster
      * @throws ConfigException naming a key that is missing
      */
-    RestoredCluster.Source withKeys(RestoredCluster.Source source, Optional<ServerConfig> server)
-            throws IOException {
+    RestorePoint withKeys(RestorePoint point, Optional<ServerConfig> server) throws IOException {
         var given = new ArrayList<EncryptionKey>();
         if (keyFile.isPresent()) {
             if (Files.notExists(keyFile.get())) {
@@ -57,17 +55,24 @@ final class RestoreKeyOptions {
             }
             given.addAll(EncryptionKey.readAll(keyFile.get()));
         }
-        source.secrets().ifPresent(secrets -> given.addAll(secrets.shared().encryptionKeys()));
+
         if (server.isPresent()) {
             given.addAll(EncryptionKey.readAll(EncryptionKey.file(server.get().pkiDir())));
         }
-        var needed = BackupKeys.of(source.backup());
-        List<EncryptionKey> found = needed.select(given);
-        needed.require(
-                found,
-                server.map(ServerConfig::encryption)
+        RestorePoint completed = point.withEncryptionKeys(given);
+        completed.requireKeys(
+                server.map(RestoreKeyOptions::encryption)
                         .orElse(new EncryptionSettings(providerConfig, allowMissing)));
-        return source.withKeys(found);
+        return completed;
+    }
+
+    /** The configuration may already name a file that the restore is going to write. */
+    private static EncryptionSettings encryption(ServerConfig server) {
+        return new EncryptionSettings(
+                server.encryption()
+                        .providerConfig()
+                        .filter(file -> !ConfiguredFiles.isRestored(server, file)),
+                server.encryption().allowMissingKeys());
     }
 
     /** The settings that these options give the servers of a local cluster. */

@@ -1,16 +1,14 @@
 package io.trireme.deploy.command;
 
-import io.trireme.deploy.backup.SealedSecrets;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.cluster.LocalSettings;
 import io.trireme.deploy.cluster.RestoredCluster;
-import io.trireme.deploy.config.BackupSettings;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.store.Revision;
 import io.trireme.store.backup.BackupFileException;
-import io.trireme.store.backup.BackupReader;
 import io.trireme.store.backup.BackupSummary;
 import io.trireme.store.ratis.files.DataFolderException;
 
@@ -27,6 +25,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.random.RandomGenerator;
 
 /** What is made of a backup, for every command that makes something of one. */
@@ -85,12 +84,10 @@ final class RestoreOptions {
             })
     private long bump = RestoredCluster.REVISION_BUMP;
 
-    private BackupSummary verified;
     private Optional<String> archive = Optional.empty();
 
-    /** Notes that the backup will be assembled from an archive, and checks the options before. */
-    void fromArchive(String url) throws IOException {
-        requirePossible();
+    /** Notes that the backup will be assembled from an archive. */
+    void fromArchive(String url) {
         archive = Optional.of(url);
     }
 
@@ -114,24 +111,21 @@ final class RestoreOptions {
     }
 
     /** Makes what the options ask for, or only says what that would be; the exit code. */
-    int run(Path backup, ObjectNode result) throws IOException {
-        return run(backup, Optional.empty(), result);
-    }
-
-    /**
-     * As {@link #run(Path, ObjectNode)}; with a recovery key, the secrets beside the backup are
-     * restored too.
-     */
-    int run(Path backup, Optional<Path> recoveryKey, ObjectNode result) throws IOException {
+    int run(RestorePoint point, ObjectNode result) throws IOException {
         requirePossible();
+        Revision first = firstRevision(point.summary());
+        BackupText.print(
+                spec.commandLine().getOut(),
+                archive.map(url -> "What was read from " + url).orElse(point.file().toString()),
+                point);
         try {
             if (configuration.isPresent()) {
-                restoreServer(configuration.get(), backup, recoveryKey);
+                restoreServer(configuration.get(), point, first);
             } else {
-                restoreCluster(options.place(), backup, recoveryKey);
+                restoreCluster(options.place(), point, first);
             }
-            result.put("dryRun", dryRun).put("firstRevision", firstRevision(verified).value());
-            BackupText.put(result, backup, verified);
+            result.put("dryRun", dryRun).put("firstRevision", first.value());
+            BackupText.put(result, point);
             return 0;
         } catch (BackupFileException | DataFolderException e) {
             spec.commandLine().getErr().println("trireme: " + e.getMessage());
@@ -139,34 +133,34 @@ final class RestoreOptions {
         }
     }
 
-    private void restoreCluster(LocalCluster.Place place, Path backup, Optional<Path> recoveryKey)
+    private void restoreCluster(LocalCluster.Place place, RestorePoint read, Revision first)
             throws IOException {
-        var source = keys.withKeys(look(backup, recoveryKey), Optional.empty());
-        requireCaKeys(source);
+        var point = keys.withKeys(read, Optional.empty());
+        requireCaKeys(point);
         PrintWriter out = spec.commandLine().getOut();
         out.printf("%nThe restore creates a new cluster in %s:%n", place.folder());
         BackupText.line(out, "servers", servers + ", each with all keys and leases");
         BackupText.line(
                 out,
                 "identity",
-                source.secrets().isPresent()
+                point.hasSecrets()
                         ? "a new cluster id and ports; the old CAs and keys"
                         : "a new cluster id, new CAs, certificates, ports");
         BackupText.line(
                 out,
                 "settings",
-                source.secrets().isPresent()
+                point.hasSecrets()
                         ? "the old cluster's"
                         : "the defaults, because the old cluster's need --recovery-key; those of `config set` are kept");
-        BackupText.line(out, "warning", BackupSettings.NOT_RESTORED + " with `up --set`");
-        if (!explained(source)) {
+        if (!explained(point, first, place.folder().resolve("pki"))) {
             return;
         }
         var cluster =
                 RestoredCluster.make(
                         place,
                         new LocalCluster.Shape(Optional.of(servers), Optional.of(nodes), port),
-                        source,
+                        point,
+                        first,
                         InstantSource.system(),
                         RandomGenerator.getDefault());
         if (!keys.settings().isEmpty()) {
@@ -175,7 +169,7 @@ final class RestoreOptions {
         out.printf("%nRestored. Start it with:%n  %s%n", CommandHint.of("up", cluster.folder()));
     }
 
-    private void restoreServer(Path configurationFile, Path backup, Optional<Path> recoveryKey)
+    private void restoreServer(Path configurationFile, RestorePoint read, Revision first)
             throws IOException {
         for (String option :
                 List.of(
@@ -192,9 +186,9 @@ final class RestoreOptions {
         }
         var config = ServerConfig.load(configurationFile, List.of());
         // The file first: so it can be checked on a server that runs.
-        var source = keys.withKeys(look(backup, recoveryKey), Optional.of(config));
+        var point = keys.withKeys(read, Optional.of(config));
         RestoredCluster.requireEmpty(config.dataDir());
-        if (config.clusterId().equals(source.expected().origin().clusterId())) {
+        if (config.clusterId().equals(point.summary().origin().clusterId())) {
             throw new ConfigException(
                     "cluster-id in "
                             + configurationFile
@@ -205,29 +199,27 @@ final class RestoreOptions {
         out.printf("%nThe restore creates a server's data directory, %s:%n", config.dataDir());
         BackupText.line(out, "server", config.name() + " of " + config.members().keySet());
         BackupText.line(out, "cluster", config.clusterId());
-        if (source.secrets().isPresent()) {
-            explainSecrets(source.secrets().get(), config, configurationFile);
+        point.requireCompatible(config);
+        if (point.hasSecrets()) {
+            explainSecrets(point, config, configurationFile);
         }
-        BackupText.line(out, "settings", BackupSettings.NOT_RESTORED + " in " + configurationFile);
-        if (explained(source)) {
-            if (source.secrets().isPresent()) {
-                source.secrets().get().install(config, InstantSource.system().instant());
-            }
-            RestoredCluster.restoreServer(config, source);
+        if (explained(point, first, config.pkiDir())) {
+            point.installSecrets(config.pkiDir());
+            point.issueCertificates(config, InstantSource.system().instant());
+            point.installData(config, first);
             out.println(
                     "Restored. Do the same on the other servers"
                             + archive.map(
                                             _ ->
                                                     ", with this archive and --to-revision "
-                                                            + verified.revision())
+                                                            + point.summary().revision())
                                     .orElse("")
                             + ", then start all of them.");
         }
     }
 
-    private static void requireCaKeys(RestoredCluster.Source source) {
-        List<String> missing =
-                source.secrets().map(secrets -> secrets.shared().missing()).orElse(List.of());
+    private static void requireCaKeys(RestorePoint point) {
+        List<String> missing = point.missingCaFiles();
         if (!missing.isEmpty()) {
             throw new ConfigException(
                     "the backup's server did not have "
@@ -236,11 +228,9 @@ final class RestoreOptions {
         }
     }
 
-    private void explainSecrets(SealedSecrets secrets, ServerConfig config, Path configurationFile)
-            throws IOException {
-        secrets.shared().requireCompatible(config.pkiDir());
+    private void explainSecrets(RestorePoint point, ServerConfig config, Path configurationFile) {
         PrintWriter out = spec.commandLine().getOut();
-        List<String> missing = secrets.shared().missing();
+        List<String> missing = point.missingCaFiles();
         BackupText.line(
                 out,
                 "pki-dir",
@@ -252,45 +242,36 @@ final class RestoreOptions {
                                 : " except "
                                         + String.join(", ", missing)
                                         + ", which the backup's server did not have; issue the certificates with `trireme pki` where those are"));
-        secrets.settingsMissingIn(config)
-                .forEach(
-                        (key, value) ->
-                                BackupText.line(
-                                        out,
-                                        "warning",
-                                        "the old cluster had %s: %s, but %s does not"
-                                                .formatted(key, value, configurationFile)));
-    }
-
-    /** Says what the file is. */
-    private RestoredCluster.Source look(Path backup, Optional<Path> recoveryKey)
-            throws IOException {
-        BackupSummary summary = BackupReader.verify(backup);
-        verified = summary;
-        Revision first = firstRevision(summary);
-        BackupText.print(
-                spec.commandLine().getOut(),
-                archive.map(url -> "What was read from " + url).orElse(backup.toString()),
-                backup,
-                summary);
-        Optional<SealedSecrets> secrets =
-                recoveryKey.isPresent()
-                        ? Optional.of(SealedSecrets.read(backup, summary, recoveryKey.get()))
-                        : Optional.empty();
-        return new RestoredCluster.Source(backup, summary, first, secrets);
+        SortedMap<String, String> lacking = point.settings(config.pkiDir());
+        lacking.entrySet().removeAll(config.backups().clusterSettings().entrySet());
+        lacking.keySet().removeAll(config.backups().fileSettings().keySet());
+        lacking.forEach(
+                (key, value) ->
+                        BackupText.line(
+                                out,
+                                "warning",
+                                "the old cluster had %s: %s, but %s does not"
+                                        .formatted(key, value, configurationFile)));
     }
 
     /** Says what holds for every restore; false if that is all that was asked for. */
-    private boolean explained(RestoredCluster.Source source) {
+    private boolean explained(RestorePoint point, Revision first, Path pkiDir) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
+        if (!point.certificateNames().isEmpty()) {
+            BackupText.line(out, "names", String.join(", ", point.certificateNames()));
+        }
+        point.warnings(pkiDir).forEach(warning -> BackupText.line(out, "warning", warning));
         BackupText.line(
                 out,
                 "revision",
-                source.first()
+                first
                         + " initially; older revisions are compacted, so clients of the old"
                         + " cluster relist");
         BackupText.line(out, "leases", "restart with their full TTL");
-        out.println("The old cluster is not changed; stop it before clients use the new one.");
+        out.println(
+                point.isDrill()
+                        ? "The old cluster is not changed, and can keep running."
+                        : "The old cluster is not changed; stop it before clients use the new one.");
         return !ends();
     }
 

@@ -4,10 +4,12 @@ import io.trireme.deploy.archive.ArchiveSource;
 import io.trireme.deploy.archive.DamagedFileException;
 import io.trireme.deploy.archive.Replay;
 import io.trireme.deploy.archive.RestoreTarget;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.store.backup.BackupFileException;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -49,9 +52,19 @@ final class RestoreSource {
                     "where to assemble the backup from an archive; needs the store's size free (default: /var/tmp, or the temporary directory)")
     private Optional<Path> work = Optional.empty();
 
-    /** A restore from a backup file; returns the exit code. */
+    @Option(
+            names = "--drill",
+            description =
+                    "restore a copy that can run beside the original: leave out archive-url, the virtual IP, the load balancer pool, the webhook settings and the Nodes")
+    private boolean drill;
+
+    /** A restore; returns the exit code. */
     interface Work<E extends Exception> {
-        int run(Path backup) throws IOException, E;
+        int run(RestorePoint point) throws IOException, E;
+    }
+
+    boolean isDrill() {
+        return drill;
     }
 
     boolean hasPoint() {
@@ -59,8 +72,23 @@ final class RestoreSource {
     }
 
     /** Runs a restore on a backup file, or on one that is assembled from an archive. */
-    <E extends Exception> int withBackup(
-            String from, Optional<Path> recoveryKey, PrintWriter out, Work<E> restore)
+    <E extends Exception> int withRestorePoint(
+            String from, List<Path> keyFiles, PrintWriter out, Work<E> restore)
+            throws IOException, E {
+        try {
+            return this.<E>read(
+                    from,
+                    RecoveryKeys.read(keyFiles),
+                    out,
+                    point -> restore.run(drill ? point.asDrill() : point));
+        } catch (BackupFileException | DamagedFileException e) {
+            spec.commandLine().getErr().println("trireme: " + e.getMessage());
+            return RestoreOptions.EXIT_DAMAGED;
+        }
+    }
+
+    private <E extends Exception> int read(
+            String from, RecoveryKeys keys, PrintWriter out, Work<E> restore)
             throws IOException, E {
         if (!ArchiveUrl.isArchive(from)) {
             Path backup = Path.of(from).toAbsolutePath().normalize();
@@ -73,7 +101,7 @@ final class RestoreSource {
                                 + backup
                                 + " is a file");
             }
-            return restore.run(backup);
+            return restore.run(RestorePoint.read(backup, keys));
         }
         Consumer<String> progress =
                 line -> {
@@ -81,19 +109,19 @@ final class RestoreSource {
                     out.flush();
                 };
         RestoreTarget point = point(progress);
-        var keys = RecoveryKeys.read(recoveryKey.stream().toList());
+
         Path directory = Files.createTempDirectory(workParent(), "trireme-restore-");
         var cleanup = Thread.ofPlatform().unstarted(() -> delete(directory));
         Runtime.getRuntime().addShutdownHook(cleanup);
         try {
-            Path backup;
+            RestorePoint read;
             try (var source = ArchiveSource.open(ArchiveUrl.parse(from), progress)) {
-                backup = new Replay(source, keys, directory, progress).to(point);
+                var replay = new Replay(source, keys, directory, progress);
+                Path backup = replay.to(point);
+                read = RestorePoint.read(backup, keys, replay.findNewestKeyId());
             }
-            return restore.run(backup);
-        } catch (DamagedFileException e) {
-            spec.commandLine().getErr().println("trireme: " + e.getMessage());
-            return RestoreOptions.EXIT_DAMAGED;
+            return restore.run(read);
+
         } finally {
             delete(directory);
             Runtime.getRuntime().removeShutdownHook(cleanup);

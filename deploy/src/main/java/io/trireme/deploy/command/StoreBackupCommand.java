@@ -1,13 +1,11 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.backup.NewFile;
-import io.trireme.deploy.backup.SealedSecrets;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.encryption.BackupKeys;
 import io.trireme.deploy.pki.EncryptionKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.store.backup.BackupFileException;
-import io.trireme.store.backup.BackupReader;
-import io.trireme.store.backup.BackupSummary;
 import io.trireme.store.etcd.BackupDownload;
 import io.trireme.store.etcd.EtcdTls;
 
@@ -73,12 +71,12 @@ public final class StoreBackupCommand implements Callable<Integer> {
             if (BackupText.ends(out, dryRun)) {
                 return 0;
             }
-            BackupSummary summary = doors.firstAnswer((door, tls) -> fetch(door, tls, made));
+            RestorePoint point = doors.firstAnswer((door, tls) -> fetch(door, tls, made));
             out.println();
-            BackupText.print(out, made.keep(), summary);
-            BackupText.put(result, made.target(), summary);
+            BackupText.print(out, made.keep().toString(), point);
+            BackupText.put(result, point);
             seal(made.target());
-            keepLocalKeys(made.target());
+            keepLocalKeys(point);
             return 0;
         } catch (BackupFileException e) {
             throw new IOException("the received data is not a valid backup: " + e.getMessage(), e);
@@ -88,7 +86,7 @@ public final class StoreBackupCommand implements Callable<Integer> {
     /** The backup is valid without the secrets, so a failure is only a warning. */
     private void seal(Path backup) {
         try {
-            Path sealed = SealedSecrets.write(cluster.serversHere().getFirst(), backup);
+            Path sealed = RestorePoint.seal(cluster.serversHere().getFirst(), backup);
             spec.commandLine()
                     .getErr()
                     .println(
@@ -103,17 +101,15 @@ public final class StoreBackupCommand implements Callable<Integer> {
     }
 
     /** A local cluster's directory is often deleted or moved before its backup is restored. */
-    private void keepLocalKeys(Path backup) throws IOException {
+    private void keepLocalKeys(RestorePoint point) throws IOException {
         if (cluster.server().isPresent()) {
             return;
         }
         Path pkiDir = cluster.serversHere().getFirst().pkiDir();
-        Path copy = BackupKeys.besideLocalCluster(pkiDir);
+        Path copy = EncryptionKey.besideLocalCluster(pkiDir);
         PrintWriter err = spec.commandLine().getErr();
         try {
-            var keys = BackupKeys.of(backup).select(List.of());
-            if (!keys.isEmpty()) {
-                EncryptionKey.addAll(copy, keys);
+            if (point.withEncryptionKeys(List.of()).saveEncryptionKeys(copy)) {
                 err.println("A restore on this machine finds the encryption key in " + copy + ".");
             }
         } catch (IOException | ConfigException e) {
@@ -146,9 +142,9 @@ public final class StoreBackupCommand implements Callable<Integer> {
         }
     }
 
-    private BackupSummary fetch(InetSocketAddress door, EtcdTls tls, NewFile made)
+    private RestorePoint fetch(InetSocketAddress door, EtcdTls tls, NewFile made)
             throws IOException {
         made.write(out -> BackupDownload.fetch(door, tls, timeout.orElse(LIMIT), out));
-        return BackupReader.verify(made.part());
+        return RestorePoint.read(made.part(), RecoveryKeys.NONE);
     }
 }

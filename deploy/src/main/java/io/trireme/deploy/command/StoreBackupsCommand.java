@@ -1,7 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.backup.BackupDirectory;
-import io.trireme.deploy.backup.SealedSecrets;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.BackupSettings;
 import io.trireme.deploy.config.ServerConfig;
 
@@ -49,7 +49,7 @@ public final class StoreBackupsCommand implements Callable<Integer> {
                                 file.toString(),
                                 backup.time().toString(),
                                 Files.size(file),
-                                Files.exists(SealedSecrets.beside(file))));
+                                Files.exists(RestorePoint.secretsFile(file))));
             }
         }
         PrintWriter out = spec.commandLine().getOut();

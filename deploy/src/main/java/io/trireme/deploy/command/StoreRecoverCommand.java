@@ -1,15 +1,14 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.backup.NewFile;
-import io.trireme.deploy.backup.SealedSecrets;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.install.MachineFiles;
 import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.store.backup.BackupFileException;
-import io.trireme.store.backup.BackupReader;
-import io.trireme.store.backup.BackupSummary;
 import io.trireme.store.ratis.SurvivingMember;
 import io.trireme.store.ratis.files.DataDisk;
 import io.trireme.store.ratis.files.DataFolderException;
@@ -85,7 +84,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
         if (file == null) {
             restore.requirePossible();
         } else {
-            for (Path target : List.of(file, SealedSecrets.beside(file))) {
+            for (Path target : List.of(file, RestorePoint.secretsFile(file))) {
                 if (Files.exists(target)) {
                     throw new ConfigException(target + " already exists; name a new file");
                 }
@@ -160,7 +159,10 @@ public final class StoreRecoverCommand implements Callable<Integer> {
     private int recover(SurvivingMember survivor, Path place, ObjectNode result)
             throws IOException {
         if (file == null) {
-            return recover(survivor, place, backup -> restore.run(backup, result));
+            return recover(
+                    survivor,
+                    place,
+                    backup -> restore.run(RestorePoint.read(backup, RecoveryKeys.NONE), result));
         }
         // Begun first, so that a place that cannot be written is found before the long work.
         try (var made = NewFile.begin(file)) {
@@ -194,9 +196,9 @@ public final class StoreRecoverCommand implements Callable<Integer> {
 
     private int save(Path backup, NewFile made, ObjectNode result) throws IOException {
         made.write(out -> Files.copy(backup, out));
-        BackupSummary summary = BackupReader.verify(made.part());
-        BackupText.print(spec.commandLine().getOut(), made.keep(), summary);
-        BackupText.put(result.put("file", made.target().toString()), made.target(), summary);
+        var point = RestorePoint.read(made.part(), RecoveryKeys.NONE);
+        BackupText.print(spec.commandLine().getOut(), made.keep().toString(), point);
+        BackupText.put(result.put("file", made.target().toString()), point);
         try {
             seal(made.target(), result);
         } catch (ConfigException e) {
@@ -215,7 +217,7 @@ public final class StoreRecoverCommand implements Callable<Integer> {
                         () ->
                                 new ConfigException(
                                         "its server.yaml was not found; repeat this command with --config and a new file"));
-        Path secrets = SealedSecrets.write(config, backup);
+        Path secrets = RestorePoint.seal(config, backup);
         result.put("secretsFile", secrets.toString());
         spec.commandLine()
                 .getOut()

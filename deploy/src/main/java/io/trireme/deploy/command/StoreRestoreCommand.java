@@ -13,7 +13,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 /** Makes a new local cluster whose store begins with a backup. */
@@ -42,8 +43,8 @@ public final class StoreRestoreCommand implements Callable<Integer> {
             names = "--recovery-key",
             paramLabel = "KEY",
             description =
-                    "the old cluster's recovery.key; restores its CAs and keys from FILE.secrets and issues this machine's certificates")
-    private Optional<Path> recoveryKey = Optional.empty();
+                    "the old cluster's recovery.key; restores its CAs and keys from FILE.secrets and issues this machine's certificates. Repeat it if the key was replaced")
+    private List<Path> recoveryKeys = new ArrayList<>();
 
     @Override
     public Integer call() throws IOException {
@@ -54,10 +55,11 @@ public final class StoreRestoreCommand implements Callable<Integer> {
         if (ArchiveUrl.isArchive(from)) {
             restore.fromArchive(from);
         }
-        return source.withBackup(
+        restore.requirePossible();
+        return source.withRestorePoint(
                 from,
-                recoveryKey,
+                recoveryKeys,
                 spec.commandLine().getOut(),
-                backup -> restore.run(backup, recoveryKey, result));
+                point -> restore.run(point, result));
     }
 }

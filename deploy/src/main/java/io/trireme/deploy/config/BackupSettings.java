@@ -14,6 +14,7 @@ import java.util.SortedMap;
  * @param retention the number of this server's backups to keep
  * @param clusterSettings the configured keys that are the same on all servers, with their values as
  *     {@code --key=value} takes them; they are sealed beside each backup
+ * @param fileSettings likewise the keys that name files
  */
 public record BackupSettings(
         Path directory,
@@ -21,6 +22,7 @@ public record BackupSettings(
         Duration interval,
         int retention,
         SortedMap<String, String> clusterSettings,
+        SortedMap<String, String> fileSettings,
         ArchiveSettings archive) {
     /** Settings without an archive. */
     public BackupSettings(
@@ -29,15 +31,17 @@ public record BackupSettings(
             Duration interval,
             int retention,
             SortedMap<String, String> clusterSettings) {
-        this(directory, explicit, interval, retention, clusterSettings, ArchiveSettings.OFF);
+        this(
+                directory,
+                explicit,
+                interval,
+                retention,
+                clusterSettings,
+                Collections.emptySortedMap(),
+                ArchiveSettings.OFF);
     }
 
     private static final Duration INTERVAL_DEFAULT = Duration.ofHours(6);
-
-    /** The notice of every restore, because a cluster without these starts and seems complete. */
-    public static final String NOT_RESTORED =
-            "a backup has no audit policy, audit webhook, OIDC, token, authorization or scheduler"
-                    + " files, except those of `trireme config set`; if the old cluster used others, set them again";
 
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofDays(365);
@@ -75,6 +79,8 @@ public record BackupSettings(
                                 .isPresent()
                         || directory.equals(data);
         var archive = ArchiveSettings.load(settings);
+        SortedMap<String, String> files = settings.asArguments();
+        files.keySet().removeIf(key -> !ConfigKeys.namesFile(key));
         SortedMap<String, String> shared = settings.asArguments();
         shared.keySet()
                 .removeIf(key -> !ConfigKeys.isClusterWide(key) || ConfigKeys.namesFile(key));
@@ -87,6 +93,7 @@ public record BackupSettings(
                                 "backup-interval", INTERVAL_DEFAULT, INTERVAL_MIN, INTERVAL_MAX),
                 settings.number("backup-retention", RETENTION_DEFAULT, 1, RETENTION_MAX),
                 Collections.unmodifiableSortedMap(shared),
+                Collections.unmodifiableSortedMap(files),
                 directory.equals(data) ? archive.off() : archive);
     }
 }

@@ -91,7 +91,8 @@ public record ClusterSettings(SortedMap<String, Entry> entries) {
         return values;
     }
 
-    private static String archiveUrl(String value, Path files) {
+    /** An {@code archive-url} whose options name the files in a directory. */
+    public static String archiveUrl(String value, Path files) {
         if (!(ArchiveUrl.ofSetting(value) instanceof ArchiveUrl.S3 bucket)) {
             return value;
         }

@@ -41,8 +41,12 @@ record ProviderConfig(List<Rule> rules, List<Provider> providers) {
         if (!Files.isRegularFile(file.get()) || !Files.isReadable(file.get())) {
             throw new ConfigException(source + " is missing or cannot be read");
         }
+        return parse(Files.readAllBytes(file.get()), source);
+    }
+
+    static ProviderConfig parse(byte[] content, String source) {
         try {
-            var parsed = YamlTrees.parseFile(Files.readAllBytes(file.get()));
+            var parsed = YamlTrees.parseFile(content);
             require(parsed.duplicateFields().isEmpty(), "a field is given twice");
             return parse(new ConfigNode(parsed.value(), "", true));
         } catch (ApiStatusException e) {

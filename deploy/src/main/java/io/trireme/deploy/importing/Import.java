@@ -3,7 +3,7 @@ package io.trireme.deploy.importing;
 import io.trireme.api.io.Durable;
 import io.trireme.api.pem.Pem;
 import io.trireme.deploy.backup.NewFile;
-import io.trireme.deploy.backup.SealedSecrets;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigText;
 import io.trireme.deploy.encryption.ImportCodec;
@@ -14,7 +14,6 @@ import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.SharedSecrets;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.backup.BackupOrigin;
-import io.trireme.store.backup.BackupReader;
 import io.trireme.store.backup.BackupWriter;
 
 import java.io.IOException;
@@ -107,10 +106,8 @@ public final class Import implements AutoCloseable {
         return new Converted(
                 report(pki, read, conversion, settings),
                 state,
-                new SealedSecrets(
-                        UUID.randomUUID().toString(),
-                        secrets.files(),
-                        validate(settings.server())));
+                secrets,
+                validate(settings.server()));
     }
 
     private static void requireSameCluster(ImportedPki pki, String rootCa) throws IOException {
@@ -184,12 +181,18 @@ public final class Import implements AutoCloseable {
     public final class Converted {
         private final ImportReport report;
         private final BackupWriter.State state;
-        private final SealedSecrets secrets;
+        private final SharedSecrets secrets;
+        private final SortedMap<String, String> settings;
 
-        private Converted(ImportReport report, BackupWriter.State state, SealedSecrets secrets) {
+        private Converted(
+                ImportReport report,
+                BackupWriter.State state,
+                SharedSecrets secrets,
+                SortedMap<String, String> settings) {
             this.report = report;
             this.state = state;
             this.secrets = secrets;
+            this.settings = settings;
         }
 
         public ImportReport report() {
@@ -211,13 +214,14 @@ public final class Import implements AutoCloseable {
             Path result = work.resolve("result");
             PrivateFolder.make(result);
             Path backup = result.resolve(BACKUP);
-            var origin = new BackupOrigin(secrets.clusterId(), "import", now, true);
+            var origin = new BackupOrigin(UUID.randomUUID().toString(), "import", now, true);
             try (var file = NewFile.begin(backup)) {
                 file.write(out -> BackupWriter.write(state, origin, out));
-                var _ = BackupReader.verify(file.keep());
+                RestorePoint.sealImported(
+                        file.keep(), secrets, settings, report.settings().apiNames());
             }
-            Path key = Files.move(RecoveryKey.file(work.resolve("pki")), RecoveryKey.file(result));
-            var _ = secrets.write(backup, RecoveryKey.read(key));
+            Files.move(RecoveryKey.file(work.resolve("pki")), RecoveryKey.file(result));
+
             PrivateFolder.delete(work.resolve(SCRATCH));
             return result;
         }

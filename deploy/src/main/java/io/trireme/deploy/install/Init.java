@@ -2,7 +2,6 @@ package io.trireme.deploy.install;
 
 import io.trireme.api.io.Durable;
 import io.trireme.api.names.IpRange;
-import io.trireme.deploy.config.BackupSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
@@ -48,7 +47,11 @@ public final class Init {
         var settings =
                 ServerSettings.first(
                         machine.files(),
-                        restore.map(backup -> backup.withOldSettings(spec, subnet)).orElse(spec),
+                        restore.map(
+                                        backup ->
+                                                backup.withOldSettings(
+                                                        spec, subnet, machine.files().pki()))
+                                .orElse(spec),
                         subnet,
                         UUID.randomUUID().toString());
         ServerConfig planned = machine.findServer().orElse(settings.validate());
@@ -62,7 +65,8 @@ public final class Init {
             throws IOException, InterruptedException {
         if (machine.findServer().isEmpty()) {
             createSecrets(settings);
-            machine.configureServer(spec, settings, List.of());
+            machine.configureServer(
+                    spec, settings, restore.map(Restore::certificateNames).orElse(List.of()));
         }
         if (Files.deleteIfExists(machine.files().restoreMark())) {
             Durable.sync(machine.files().etc());
@@ -113,8 +117,7 @@ public final class Init {
             MachineFiles.delete(files.unfinishedStore());
             MachineFiles.write(files.restoreMark(), "");
             restore.get().apply(settings.validate());
-            machine.report(restore.get().describe());
-            machine.report(BackupSettings.NOT_RESTORED + " in " + files.serverConfig());
+            restore.get().describe(files.pki()).forEach(machine::report);
         } else {
             ClusterPki.openOrCreate(files.pki(), machine.now()).issueServer(spec.name(), List.of());
         }

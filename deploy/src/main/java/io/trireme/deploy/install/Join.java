@@ -9,6 +9,7 @@ import io.trireme.deploy.join.JoinApi.ServerSetup;
 import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.join.JoinToken;
 import io.trireme.deploy.pki.SharedSecrets;
+import io.trireme.deploy.settings.ConfiguredFiles;
 import io.trireme.deploy.settings.CopyFiles;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfigException;
@@ -175,6 +176,7 @@ public final class Join {
         MachineFiles files = machine.files();
         if (setup.isPresent()) {
             new SharedSecrets(setup.get().secrets()).write(files.pki());
+            setup.get().restoredFiles().orElse(ConfiguredFiles.NONE).write(files.pki());
             if (setup.get().clusterSettings().isPresent()) {
                 CopyFiles.seed(
                         ServerSettings.joining(files, spec, setup.get()).validate(),

@@ -4,6 +4,7 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SettingsCopy;
+import io.trireme.deploy.settings.ConfiguredFiles;
 import io.trireme.deploy.virtualip.ApiVirtualIp;
 
 import java.io.IOException;
@@ -44,6 +45,7 @@ final class Preflight {
         Stream.of(server.tokenFile(), server.authorizationConfig(), server.scheduler().file())
                 .flatMap(Optional::stream)
                 .filter(file -> !Files.isReadable(file) && !SettingsCopy.owns(server, file))
+                .filter(file -> !ConfiguredFiles.isRestored(server, file))
                 .forEach(
                         file ->
                                 failures.add(

@@ -1,73 +1,51 @@
 package io.trireme.deploy.install;
 
 import io.trireme.api.names.IpRange;
-import io.trireme.deploy.backup.SealedSecrets;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.cluster.RestoredCluster;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.ShellText;
-import io.trireme.deploy.encryption.BackupKeys;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.store.Revision;
-import io.trireme.store.backup.BackupFileException;
-import io.trireme.store.backup.BackupReader;
 import io.trireme.store.backup.BackupSummary;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The backup from which {@code init --restore} creates the cluster, with its unsealed secrets. */
 public final class Restore {
     private static final String ALLOWED = "allowed-destinations";
 
-    private final RestoredCluster.Source source;
-    private final SealedSecrets secrets;
+    private final RestorePoint point;
     private final String option;
 
-    private Restore(RestoredCluster.Source source, SealedSecrets secrets, String option) {
+    private Restore(RestorePoint point, String option) {
+        this.point = point;
         this.option = option;
-        this.source = source;
-        this.secrets = secrets;
     }
 
     /**
-     * Verifies the backup and unseals its secrets; changes nothing.
-     *
-     * @throws ConfigException if a file is missing, the key is wrong, or the secrets lack a CA key
-     * @throws BackupFileException if the backup is damaged
+     * @throws ConfigException if the secrets lack a CA key
      */
-    public static Restore read(Path file, Path recoveryKey) throws IOException {
-        Path backup = file.toAbsolutePath().normalize();
-        if (!Files.isRegularFile(backup)) {
-            throw new ConfigException("there is no file " + backup);
-        }
-        BackupSummary summary = BackupReader.verify(backup);
-        var secrets = SealedSecrets.read(backup, summary, recoveryKey);
-        List<String> missing = secrets.shared().missing();
+    public static Restore of(RestorePoint point) {
+        List<String> missing = point.missingCaFiles();
         if (!missing.isEmpty()) {
             throw new ConfigException(
                     "the backup's server did not have "
                             + String.join(", ", missing)
                             + ", which `init` needs; use `trireme store restore --config`");
         }
-        var first = new Revision(summary.revision().value() + RestoredCluster.REVISION_BUMP);
-        return new Restore(
-                new RestoredCluster.Source(backup, summary, first),
-                secrets,
-                " --restore " + backup);
+        return new Restore(point, " --restore " + point.file());
     }
 
     /** This restore, with the archive that its backup was assembled from. */
     public Restore from(ArchiveUrl archive) {
         return new Restore(
-                source,
-                secrets,
-                " --restore '" + archive + "' --to-revision " + source.expected().revision());
+                point, " --restore '" + archive + "' --to-revision " + point.summary().revision());
     }
 
     /**
@@ -76,15 +54,14 @@ public final class Restore {
      */
     public Restore importedFrom(String etcd) {
         return new Restore(
-                source,
-                secrets,
+                point,
                 " --import %s # at revision %s"
-                        .formatted(ShellText.quoted(etcd), source.expected().revision()));
+                        .formatted(ShellText.quoted(etcd), point.summary().revision()));
     }
 
     /** The option that selects this backup. */
     String option() {
-        return option;
+        return option + (point.isDrill() ? " --drill" : "");
     }
 
     /**
@@ -92,8 +69,8 @@ public final class Restore {
      *
      * @param subnet the machine's, which the API server must be allowed to call
      */
-    MachineSpec withOldSettings(MachineSpec spec, IpRange subnet) {
-        var settings = new TreeMap<>(secrets.settings());
+    MachineSpec withOldSettings(MachineSpec spec, IpRange subnet, Path pkiDir) {
+        var settings = point.settings(pkiDir);
         settings.computeIfPresent(
                 ALLOWED,
                 (_, networks) ->
@@ -101,6 +78,12 @@ public final class Restore {
         // The old cluster's Services have addresses from the server's default range, not from
         // init's.
         settings.putIfAbsent("service-cidr", ServerConfig.SERVICE_CIDR_DEFAULT);
+        if (point.isDrill()) {
+            // The default would be the whole private network, which production may share.
+            String pods =
+                    settings.containsKey("cluster-cidr") ? "," + settings.get("cluster-cidr") : "";
+            settings.put(ALLOWED, spec.address() + (spec.ip().isV4() ? "/32" : "/128") + pods);
+        }
         settings.putAll(spec.settings());
         return new MachineSpec(
                 spec.name(),
@@ -112,6 +95,10 @@ public final class Restore {
                 spec.agentArguments());
     }
 
+    List<String> certificateNames() {
+        return point.certificateNames();
+    }
+
     private static boolean covers(String networks, IpRange subnet) {
         return Stream.of(networks.split(","))
                 .flatMap(text -> IpRange.find(text.strip()).stream())
@@ -120,16 +107,25 @@ public final class Restore {
 
     /** Fills the server's pki-dir with the shared secrets, and creates its data directory. */
     void apply(ServerConfig config) throws IOException {
-        BackupKeys.of(source.backup())
-                .require(secrets.shared().encryptionKeys(), config.encryption());
-        secrets.shared().write(config.pkiDir());
+        point.installSecrets(config.pkiDir());
+        point.requireKeys(config.encryption());
         PrivateFolder.make(config.dataDir().getParent());
-        RestoredCluster.restoreServer(config, source);
+        point.installData(
+                config,
+                new Revision(point.summary().revision().value() + RestoredCluster.REVISION_BUMP));
     }
 
-    String describe() {
-        BackupSummary backup = source.expected();
-        return "Restored %d keys from the backup of %s. The old cluster must stay stopped."
-                .formatted(backup.keys(), backup.origin().createdAt());
+    List<String> describe(Path pkiDir) throws IOException {
+        BackupSummary backup = point.summary();
+        String restored =
+                "Restored %d keys from the backup of %s. The old cluster %s."
+                        .formatted(
+                                backup.keys(),
+                                backup.origin().createdAt(),
+                                point.isDrill() ? "can keep running" : "must stay stopped");
+        return Stream.concat(
+                        Stream.of(restored),
+                        point.warnings(pkiDir).stream().map(text -> "warning: " + text))
+                .toList();
     }
 }

@@ -94,6 +94,8 @@ final class ServerSettings {
             MachineFiles files, MachineSpec machine, JoinApi.ServerSetup cluster) {
         var settings = new ServerSettings(files, machine, cluster.members(), cluster.apiPort());
         cluster.settings().forEach(settings.keys::putIfAbsent);
+        cluster.restoredFiles()
+                .ifPresent(restored -> settings.keys.putAll(restored.values(files.pki())));
         settings.keys.putAll(machine.settings());
         settings.keys.put("join", true);
         return settings;

@@ -3,6 +3,7 @@ package io.trireme.deploy.join;
 import static java.util.Objects.requireNonNull;
 
 import io.trireme.deploy.config.ClusterSettings;
+import io.trireme.deploy.settings.ConfiguredFiles;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -68,6 +69,7 @@ public final class JoinApi {
      * @param settings the configuration keys that are equal on all servers
      * @param members the Raft peer addresses by name
      * @param names the names and addresses that every API server's certificate has
+     * @param restoredFiles the files of server.yaml that came from a backup
      */
     public record ServerSetup(
             SortedMap<String, String> secrets,
@@ -75,14 +77,15 @@ public final class JoinApi {
             SortedMap<String, String> members,
             List<String> names,
             int apiPort,
-            Optional<ClusterSettings> clusterSettings) {
+            Optional<ClusterSettings> clusterSettings,
+            Optional<ConfiguredFiles> restoredFiles) {
         public ServerSetup(
                 SortedMap<String, String> secrets,
                 SortedMap<String, String> settings,
                 SortedMap<String, String> members,
                 List<String> names,
                 int apiPort) {
-            this(secrets, settings, members, names, apiPort, Optional.empty());
+            this(secrets, settings, members, names, apiPort, Optional.empty(), Optional.empty());
         }
 
         @Override

@@ -26,6 +26,7 @@ import io.trireme.deploy.join.JoinApi.Checked;
 import io.trireme.deploy.join.JoinApi.Machine;
 import io.trireme.deploy.join.JoinApi.ServerSetup;
 import io.trireme.deploy.pki.SharedSecrets;
+import io.trireme.deploy.settings.ConfiguredFiles;
 import io.trireme.store.Members;
 
 import org.slf4j.Logger;
@@ -181,7 +182,8 @@ public final class JoinRoutes {
                 peers,
                 sharedNames(),
                 config.apiAdvertise().port(),
-                SettingsCopy.find(config).map(SettingsCopy::settings));
+                SettingsCopy.find(config).map(SettingsCopy::settings),
+                Optional.of(ConfiguredFiles.readRestored(config)));
     }
 
     private void requireServerToken(User user, String presented) throws IOException {

@@ -2,10 +2,15 @@ package io.trireme.deploy.pki;
 
 import io.trireme.api.pem.ClusterTrust;
 import io.trireme.api.text.Sha256;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.PublicKey;
@@ -94,6 +99,60 @@ public record CaFiles(Path pkiDir) {
         files.put(TOKEN_KEY, PemFiles.privateKey(tokens.getPrivate()) + ElectionSecret.pem(pkiDir));
         files.put(TOKEN_PUBLIC_KEYS, PemFiles.publicKey(tokens.getPublic()));
         return new SharedSecrets(files);
+    }
+
+    /** The file of the keys that a server trusts and is about to sign with. */
+    public Path stagedFile(String server) {
+        return pkiDir.resolve(server + "-staged.key");
+    }
+
+    /** Makes a rotation's new keys part of the server's backups before they sign. */
+    public void stage(String server, SharedSecrets next) throws IOException {
+        DurableFile.write(stagedFile(server), JsonMapper.shared().writeValueAsBytes(next), true);
+    }
+
+    /**
+     * The shared secrets as they will be once the staged keys sign. A cluster that is restored with
+     * them accepts old and new credentials, and awaits the rotation's finish.
+     */
+    public SharedSecrets readWithStaged(String server) throws IOException {
+        // First, because the file is deleted once all keys have been replaced.
+        Optional<SharedSecrets> staged = findStaged(server);
+        var files = new TreeMap<>(SharedSecrets.readPresent(pkiDir).files());
+        staged.map(SharedSecrets::files)
+                .filter(
+                        next ->
+                                BUNDLES.stream()
+                                        .allMatch(
+                                                name ->
+                                                        files.getOrDefault(name, "")
+                                                                .contains(next.get(name))))
+                .ifPresent(
+                        next -> {
+                            KEYS.forEach(name -> files.put(name, next.get(name)));
+                            BUNDLES.forEach(
+                                    name ->
+                                            files.put(
+                                                    name,
+                                                    next.get(name)
+                                                            + files.get(name)
+                                                                    .replace(next.get(name), "")));
+                        });
+        return new SharedSecrets(files);
+    }
+
+    private Optional<SharedSecrets> findStaged(String server) throws IOException {
+        try {
+            return Optional.of(
+                    JsonMapper.shared()
+                            .readValue(
+                                    Files.readAllBytes(stagedFile(server)), SharedSecrets.class));
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        } catch (JacksonException _) {
+            // The parser's message could quote a key.
+            throw new ConfigException(stagedFile(server) + " is damaged; delete it");
+        }
     }
 
     /** Trusts exactly these CAs and service account keys, in this order. */

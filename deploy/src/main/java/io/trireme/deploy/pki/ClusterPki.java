@@ -1,6 +1,8 @@
 package io.trireme.deploy.pki;
 
+import io.trireme.api.names.IpAddress;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.CertificateAuthority.Subject;
 
 import java.io.IOException;
@@ -147,6 +149,23 @@ public final class ClusterPki {
                 replaceNames
                         ? issuer.issueExactly(folder, file, subject, now)
                         : issuer.issue(folder, file, subject, now));
+    }
+
+    /** The names in a server's API certificate that an operator added for the whole cluster. */
+    public static List<String> addedNames(ServerConfig config) throws IOException {
+        if (Files.notExists(config.apiCertificate())) {
+            return List.of();
+        }
+        List<String> own =
+                Stream.concat(
+                                names(SERVICE_NAMES, config.certificateAddresses()).stream(),
+                                Stream.of(config.name()))
+                        .map(CertificateAuthority::canonical)
+                        .toList();
+        return Issued.read(config.apiCertificate()).names().stream()
+                .filter(name -> !own.contains(name))
+                .map(name -> IpAddress.find(name).map(IpAddress::canonical).orElse(name))
+                .toList();
     }
 
     private static List<String> names(List<String> own, List<String> addresses) {

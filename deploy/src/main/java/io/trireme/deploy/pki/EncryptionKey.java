@@ -42,6 +42,11 @@ public record EncryptionKey(String base64) {
         return pkiDir.resolve(FILE_NAME);
     }
 
+    /** The copy of a local cluster's keys beside its directory, which outlives that directory. */
+    public static Path besideLocalCluster(Path pkiDir) {
+        return Path.of(pkiDir.toAbsolutePath().getParent() + "." + FILE_NAME);
+    }
+
     /**
      * The keys of a file; none if it does not exist.
      *

@@ -103,18 +103,21 @@ final class ServerSteps {
 
     void trustBoth(Attempt attempt) throws IOException {
         Saved saved = requireSaved(attempt);
+        files.stage(config.name(), open(saved));
         files.trust(List.of(new SharedSecrets(saved.old()), open(saved)));
         load();
     }
 
     void trustOld(Attempt attempt) throws IOException {
         files.trust(List.of(new SharedSecrets(requireSaved(attempt).old())));
+        unstage();
         load();
     }
 
     void signNew(Attempt attempt) throws IOException {
         Saved saved = requireSaved(attempt);
         files.signWith(open(saved), new SharedSecrets(saved.old()), config, clock.instant());
+        unstage();
         load();
     }
 
@@ -151,8 +154,13 @@ final class ServerSteps {
     /** The file holds the old keys, and the key to the new ones. */
     void deleteSaved(String operation) throws IOException {
         if (findSaved(operation).isPresent()) {
+            unstage();
             Files.deleteIfExists(savedFile());
         }
+    }
+
+    private void unstage() throws IOException {
+        Files.deleteIfExists(files.stagedFile(config.name()));
     }
 
     private void requireNoObstacle() throws IOException {

@@ -63,7 +63,11 @@ record FileSeal(Path pkiDir) {
     }
 
     Optional<SettingFiles> find(String key, SealedFiles sealed) throws IOException {
-        return keys().stream()
+        return find(key, sealed, keys());
+    }
+
+    static Optional<SettingFiles> find(String key, SealedFiles sealed, List<EncryptionKey> keys) {
+        return keys.stream()
                 .filter(one -> one.id().equals(sealed.keyId()))
                 .findFirst()
                 .flatMap(

@@ -5,12 +5,12 @@ import io.trireme.deploy.config.ClusterSettings.Entry;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigKeys;
 import io.trireme.deploy.config.SettingValue;
+import io.trireme.deploy.config.SettingsReport;
 import io.trireme.deploy.operations.Action;
 import io.trireme.deploy.operations.ClusterState;
 import io.trireme.deploy.operations.OperationKind;
 import io.trireme.deploy.operations.Plan;
 import io.trireme.deploy.operations.TaskFailedException;
-import io.trireme.deploy.status.SettingsReport;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;

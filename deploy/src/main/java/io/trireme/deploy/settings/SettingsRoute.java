@@ -3,8 +3,8 @@ package io.trireme.deploy.settings;
 import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
+import io.trireme.deploy.config.SettingsReport;
 import io.trireme.deploy.operations.JsonRoute;
-import io.trireme.deploy.status.SettingsReport;
 
 import java.util.Optional;
 import java.util.SortedMap;

@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /** The settings' keys in the store. Writes go over the quota, because a change may raise it. */
 record SettingsStore(Store store) {
-    private static final Bytes CURRENT = Bytes.utf8("/trireme/settings/current");
+    static final Bytes CURRENT = Bytes.utf8("/trireme/settings/current");
     private static final String PROPOSED = "/trireme/settings/proposed/";
 
     /** All cluster settings after a change. */
@@ -96,13 +96,13 @@ record SettingsStore(Store store) {
                 .entries().stream().map(SettingsStore::decode).toList();
     }
 
-    private static Version decode(KeyValue entry) {
+    static Version decode(KeyValue entry) {
         return new Version(
                 JsonMapper.shared().readValue(entry.value().array(), Stored.class),
                 entry.modified());
     }
 
-    private static Bytes encode(Stored stored) {
+    static Bytes encode(Stored stored) {
         return Bytes.wrap(JsonMapper.shared().writeValueAsBytes(stored));
     }
 }

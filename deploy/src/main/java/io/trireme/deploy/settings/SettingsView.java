@@ -2,7 +2,7 @@ package io.trireme.deploy.settings;
 
 import io.trireme.deploy.config.ConfigKeys;
 import io.trireme.deploy.config.SettingValue;
-import io.trireme.deploy.status.SettingsReport;
+import io.trireme.deploy.config.SettingsReport;
 
 import tools.jackson.databind.json.JsonMapper;
 

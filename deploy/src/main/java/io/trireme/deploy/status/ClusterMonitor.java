@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.SettingsReport;
 import io.trireme.store.Members.Member;
 import io.trireme.store.ratis.RatisStore;
 

@@ -4,6 +4,7 @@ import io.trireme.deploy.archive.ArchiveStatus;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.certificates.CertificateRotation;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.config.SettingsReport;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.ratis.RatisStore;

@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import io.trireme.deploy.archive.ArchiveStatus;
+import io.trireme.deploy.config.SettingsReport;
 
 import java.time.Duration;
 import java.time.Instant;

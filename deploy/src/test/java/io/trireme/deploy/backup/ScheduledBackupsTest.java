@@ -166,7 +166,7 @@ final class ScheduledBackupsTest {
         String message =
                 assertThrows(
                                 ConfigException.class,
-                                () -> SealedSecrets.write(config, root.resolve("backup")))
+                                () -> RestorePoint.seal(config, root.resolve("backup")))
                         .getMessage();
 
         assertTrue(message.contains("`trireme pki --dir DIR --server s=ADDRESS`"), message);

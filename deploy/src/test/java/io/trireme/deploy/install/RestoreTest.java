@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.api.names.IpRange;
-import io.trireme.deploy.backup.SealedSecrets;
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.ClusterPki;
-import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.deploy.pki.SharedSecrets;
 import io.trireme.store.memory.InMemoryStore;
 
@@ -50,7 +50,7 @@ final class RestoreTest {
                 var backup = store.backup()) {
             Files.copy(backup.content(), file);
         }
-        SealedSecrets.write(ServerConfig.load(configuration, List.of()), file);
+        RestorePoint.seal(ServerConfig.load(configuration, List.of()), file);
         var spec =
                 new MachineSpec(
                         "a",
@@ -62,11 +62,11 @@ final class RestoreTest {
                         List.of());
         IpRange subnet = IpRange.find("192.0.2.0/24").orElseThrow();
 
-        var restore = Restore.read(file, RecoveryKey.file(old));
+        var restore = Restore.of(RestorePoint.read(file, RecoveryKeys.ofServer(old)));
         ServerConfig config =
                 ServerSettings.first(
                                 new MachineFiles(root),
-                                restore.withOldSettings(spec, subnet),
+                                restore.withOldSettings(spec, subnet, new MachineFiles(root).pki()),
                                 subnet,
                                 "new")
                         .validate();

@@ -18,12 +18,12 @@ import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SettingValue;
 import io.trireme.deploy.config.SettingsCopy;
+import io.trireme.deploy.config.SettingsReport;
 import io.trireme.deploy.operations.OperationSimulation;
 import io.trireme.deploy.operations.Plan;
 import io.trireme.deploy.operations.Progress.Phase;
 import io.trireme.deploy.operations.Step;
 import io.trireme.deploy.pki.EncryptionKey;
-import io.trireme.deploy.status.SettingsReport;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -29,7 +29,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -48,11 +50,13 @@ public final class RestoredMember {
 
     private final StoreConfig config;
     private final DataFolder folder;
+    private final Function<KeyValue, Optional<KeyValue>> filter;
 
     /**
      * @param config with the temporary directory as its data directory
      */
-    private RestoredMember(StoreConfig config) {
+    private RestoredMember(StoreConfig config, Function<KeyValue, Optional<KeyValue>> filter) {
+        this.filter = filter;
         this.config = config;
         this.folder = DataFolder.open(config);
     }
@@ -71,6 +75,20 @@ public final class RestoredMember {
      */
     public static BackupSummary make(StoreConfig config, Path file, Revision first)
             throws IOException {
+        return make(config, file, first, Optional::of);
+    }
+
+    /**
+     * As {@link #make(StoreConfig, Path, Revision)}, with some entries changed or left out.
+     *
+     * @param filter must be the same on all members, and must not change an entry's key
+     */
+    public static BackupSummary make(
+            StoreConfig config,
+            Path file,
+            Revision first,
+            Function<KeyValue, Optional<KeyValue>> filter)
+            throws IOException {
         Path target = config.dataFolder().toAbsolutePath();
         requireFree(target);
         Path building = target.resolveSibling(target.getFileName() + ".restoring");
@@ -80,7 +98,7 @@ public final class RestoredMember {
         }
         BackupSummary summary;
         try {
-            summary = new RestoredMember(config.withDataFolder(building)).fill(file, first);
+            summary = new RestoredMember(config.withDataFolder(building), filter).fill(file, first);
             Files.deleteIfExists(target);
             DataFolder.publish(building, target);
         } catch (IOException | RuntimeException | Error e) {
@@ -142,10 +160,13 @@ public final class RestoredMember {
     }
 
     /** Gathers rows into batches, so that memory stays bounded. */
-    private static final class Seed implements BackupReader.Content {
+    private final class Seed implements BackupReader.Content {
         private final RocksRows rows;
         private final StateSeed seed = new StateSeed();
         private PendingRows batch;
+
+        /** Part of the state hash, so that members notice if only some of them were filtered. */
+        private long filtered;
 
         Seed(RocksRows rows) {
             this.rows = rows;
@@ -164,7 +185,11 @@ public final class RestoredMember {
 
         @Override
         public void key(KeyValue entry) {
-            put(rows -> seed.putKey(rows, entry));
+            Optional<KeyValue> kept = filter.apply(entry);
+            if (!kept.equals(Optional.of(entry))) {
+                filtered++;
+            }
+            kept.ifPresent(one -> put(rows -> seed.putKey(rows, one)));
         }
 
         void finish(BackupSummary summary, Revision first) {
@@ -173,7 +198,7 @@ public final class RestoredMember {
                         "the first revision %s is below the backup's %s"
                                 .formatted(first, summary.revision()));
             }
-            long hash = HexFormat.fromHexDigitsToLong(summary.sha256().substring(0, 16));
+            long hash = HexFormat.fromHexDigitsToLong(summary.sha256().substring(0, 16)) + filtered;
             put(rows -> VersionRow.seed(rows, summary.clusterVersion()));
             put(rows -> seed.putHead(rows, first, hash));
             batch.put(Applied.ROW, Applied.encode(BASE));

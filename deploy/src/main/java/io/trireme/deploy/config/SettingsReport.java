@@ -1,6 +1,4 @@
-package io.trireme.deploy.status;
-
-import io.trireme.deploy.config.SettingValue;
+package io.trireme.deploy.config;
 
 import java.util.SortedMap;
 
