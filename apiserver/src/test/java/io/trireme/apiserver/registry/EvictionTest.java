@@ -7,6 +7,8 @@ import io.trireme.apiserver.registry.TestRegistry.Answer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -188,5 +190,40 @@ final class EvictionTest {
                 "poddisruptionbudget.policy \"pdb\" is forbidden: DisruptedPods map too big - too"
                         + " many evictions not confirmed by PDB controller",
                 refused.text("/message"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    DELETE | /p          | {}
+                    DELETE | ''          | {}
+                    POST   | /p/eviction | {"metadata":{"name":"p"}}
+                    POST   | /p/eviction | {"metadata":{"name":"p"},"deleteOptions":{"gracePeriodSeconds":0}}
+                    """)
+    void fencedPodWithoutAGracePeriodStaysUntilADeleteForcesIt(
+            String method, String path, String body) throws Exception {
+        created(
+                PODS,
+                """
+                {"metadata":{"name":"p","annotations":{"trireme.io/failover":"fenced"}},
+                "spec":{"nodeName":"n","terminationGracePeriodSeconds":0,
+                "containers":[{"name":"c","image":"i"}]}}""");
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            var answer = server().call(method, PODS + path, body);
+            assertEquals(
+                    1,
+                    server().get(PODS + "/p")
+                            .json()
+                            .at("/metadata/deletionGracePeriodSeconds")
+                            .asInt(0),
+                    answer.body());
+        }
+
+        assertEquals(
+                200, server().call("DELETE", PODS + "/p", "{\"gracePeriodSeconds\":0}").status());
+        assertEquals(404, server().get(PODS + "/p").status());
     }
 }

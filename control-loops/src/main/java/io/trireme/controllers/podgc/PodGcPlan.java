@@ -2,6 +2,7 @@ package io.trireme.controllers.podgc;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.trireme.api.pod.FencedPods;
 import io.trireme.api.pod.PodStates;
 import io.trireme.controllers.workload.NodeStates;
 
@@ -33,6 +34,11 @@ record PodGcPlan(Map<Pod, Reason> remove, SortedMap<String, Instant> missingSinc
     }
 
     private static final String OUT_OF_SERVICE_TAINT = "node.kubernetes.io/out-of-service";
+
+    /**
+     * The Lease goes with its Node, so wait out the longest deadline: that of an agent's restart.
+     */
+    private static final Duration FENCED_QUARANTINE = Duration.ofSeconds(100);
 
     static PodGcPlan of(
             PodGcConfig config,
@@ -81,7 +87,12 @@ record PodGcPlan(Map<Pod, Reason> remove, SortedMap<String, Instant> missingSinc
         }
         Instant since = missing.get(node);
         if (since != null) {
-            boolean over = Duration.between(since, now).compareTo(config.quarantine()) >= 0;
+            Duration missed = Duration.between(since, now);
+            boolean mayRun =
+                    FencedPods.isRequested(pod)
+                            && !PodStates.finished(pod)
+                            && missed.compareTo(FENCED_QUARANTINE) < 0;
+            boolean over = !mayRun && missed.compareTo(config.quarantine()) >= 0;
             return over ? Optional.of(Reason.ORPHANED) : Optional.empty();
         }
         if (PodStates.terminating(pod) && outOfService(nodes.get(node))) {

@@ -56,6 +56,19 @@ class PodGcPlanTest {
     }
 
     @Test
+    void fencedPodOfAMissingNodeStaysUntilItsLongestDeadlineHasPassed() {
+        Pod lost = pod(Words.of("lost on=ghost"));
+        lost.getMetadata().setAnnotations(Map.of("trireme.io/failover", "fenced"));
+        var missing = Map.of("ghost", NOW);
+
+        assertEquals(
+                Map.of(), plan(List.of(lost), Map.of(), missing, NOW.plusSeconds(97)).remove());
+        assertEquals(
+                Map.of(lost, Reason.ORPHANED),
+                plan(List.of(lost), Map.of(), missing, NOW.plusSeconds(100)).remove());
+    }
+
+    @Test
     void nodeThatCameBackStartsItsQuarantineAnew() {
         Pod pod = pod(Words.of("p"));
         var missing = plan(List.of(pod), Map.of(), Map.of(), NOW);

@@ -2,6 +2,7 @@ package io.trireme.apiserver.registry.write;
 
 import io.trireme.api.definition.CustomDefinition;
 import io.trireme.api.definition.DefinitionStatus;
+import io.trireme.api.pod.FencedPods;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.registry.admission.AdmissionChain;
 import io.trireme.apiserver.registry.admission.AdmissionRequest.Operation;
@@ -128,7 +129,7 @@ public final class Deletion {
             WriteContext context, DeleteOptions options, StoredObject look, ObjectNode before) {
         var resource = context.resource();
         var after = before.deepCopy();
-        var grace = resource.rules().gracefulDelete() ? grace(after, options) : Grace.NONE;
+        var grace = resource.rules().gracefulDelete() ? grace(context, after, options) : Grace.NONE;
         if (grace == Grace.PENDING) {
             return new Step.Answer<>(new Deleted(look, false));
         }
@@ -158,8 +159,12 @@ public final class Deletion {
         PENDING
     }
 
-    private Grace grace(ObjectNode object, DeleteOptions options) {
-        var asked = options.gracePeriodSeconds().map(seconds -> seconds < 0 ? 1 : seconds);
+    private Grace grace(WriteContext context, ObjectNode object, DeleteOptions options) {
+        // Only a DELETE can force a fenced pod. Autoscalers copy the pod's period into an eviction.
+        long least = context.subresource().equals("eviction") ? graceMin(object) : 0;
+        var asked =
+                options.gracePeriodSeconds()
+                        .map(seconds -> seconds < 0 ? 1 : Math.max(least, seconds));
         if (ObjectMeta.deleting(object)) {
             var present = ObjectMeta.number(object, "deletionGracePeriodSeconds");
             // A force delete marks with zero, then removes. Where the removal was lost, the mark
@@ -200,10 +205,17 @@ public final class Deletion {
                 || phase.equals("Succeeded")) {
             return 0;
         }
-        long period =
-                asked.orElseGet(
-                        () -> pod.path("spec").path("terminationGracePeriodSeconds").asLong(0));
-        return period < 0 ? 1 : period;
+        long own = pod.path("spec").path("terminationGracePeriodSeconds").asLong(0);
+        return asked.orElse(own < 0 ? 1 : Math.max(graceMin(pod), own));
+    }
+
+    /**
+     * With a grace period, a fenced pod stays until its node or the fence shows that it has
+     * stopped.
+     */
+    private static long graceMin(ObjectNode pod) {
+        var failover = pod.path("metadata").path("annotations").path(FencedPods.ANNOTATION);
+        return failover.asString("").equals(FencedPods.FENCED) ? 1 : 0;
     }
 
     private void markDeleting(ObjectNode object) {
