@@ -292,7 +292,7 @@ final class AgentOptions {
                     .orElseThrow(
                             () ->
                                     new IOException(
-                                            "this machine has no default route; set --node-ip"));
+                                            "this machine has no default route; set --node-ip, or run `trireme set-address ADDRESS`"));
         }
         var addresses =
                 nodeIps.stream().map(text -> address("--node-ip", text)).distinct().toList();
@@ -306,7 +306,7 @@ final class AgentOptions {
                 throw new IOException(
                         "--node-ip "
                                 + address.getHostAddress()
-                                + " is not an address of this machine");
+                                + " is not an address of this machine; if its address has changed, run `trireme set-address NEW-ADDRESS`");
             }
         }
         return addresses;

@@ -75,7 +75,7 @@ public final class JoinCommand implements Callable<Integer> {
         return run.run(
                 machine -> {
                     MachineSpec own = options.spec(!agentOnly);
-                    new Join(machine, own, server, parsed).run();
+                    new Join(machine, own, server, parsed, options.hasAddress()).run();
                     return new Report(
                             own.name(),
                             own.address(),

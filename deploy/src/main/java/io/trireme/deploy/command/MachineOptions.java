@@ -58,6 +58,10 @@ final class MachineOptions {
     @Option(names = "--no-agent", description = "run a server that is not a node")
     private boolean noAgent;
 
+    boolean hasAddress() {
+        return address != null;
+    }
+
     MachineSpec spec(boolean server) throws IOException {
         var keys = PathKeys.withAbsolutePaths(settings);
         if (virtualIp != null) {

@@ -5,6 +5,7 @@ import io.trireme.deploy.address.AddressChange;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.install.Machine;
 import io.trireme.deploy.install.MachineFiles;
+import io.trireme.deploy.install.WorkerAddress;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,13 +25,14 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 
-/** Changes the address of this machine's server. */
+/** Changes the address of this machine's server or worker. */
 @Command(
         name = "set-address",
         description = {
             "Moves a server to another IP address or host name; its ports stay.",
             "Changes its certificates, the store's membership, its configuration and the agent.env beside it.",
             "On a machine of `init` or `join` it then restarts the server and the agent.",
+            "On a worker it pins the node's IP address in agent.env, and restarts the agent.",
             "The server need not run. After a failure, run the command again."
         },
         mixinStandardHelpOptions = true)
@@ -68,6 +70,11 @@ public final class SetAddressCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         String host = requireHost();
         PrintWriter out = spec.commandLine().getOut();
+        if (file.equals(MachineFiles.SYSTEM.serverConfig()) && MachineFiles.SYSTEM.isWorker()) {
+            moveWorker(host, out);
+            out.flush();
+            return 0;
+        }
         var change =
                 new AddressChange(
                         file, host, dryRun, (what, how) -> out.println(what + ": " + how));
@@ -76,12 +83,7 @@ public final class SetAddressCommand implements Callable<Integer> {
             try (var machine =
                     Machine.open(MachineRun::parseAgent, out::println, RESTART_TIMEOUT, clock)) {
                 change.run(clock.instant(), timeout.orElse(LEADER_TIMEOUT));
-                if (force) {
-                    out.println(
-                            "Once the machine has the address, run this command again without --force.");
-                } else {
-                    machine.restart();
-                }
+                restartUnlessForced(machine, out);
             }
         } else {
             change.run(clock.instant(), timeout.orElse(LEADER_TIMEOUT));
@@ -92,6 +94,36 @@ public final class SetAddressCommand implements Callable<Integer> {
         }
         out.flush();
         return 0;
+    }
+
+    private void moveWorker(String host, PrintWriter out) throws IOException, InterruptedException {
+        var worker = new WorkerAddress(MachineFiles.SYSTEM);
+        if (dryRun || !MachineFiles.SYSTEM.isInstalled()) {
+            out.println(worker.pin(host, dryRun));
+            out.println(dryRun ? "Nothing was changed (--dry-run)." : "Restart the agent now.");
+            return;
+        }
+        try (var machine =
+                Machine.open(
+                        MachineRun::parseAgent,
+                        out::println,
+                        RESTART_TIMEOUT,
+                        InstantSource.system())) {
+            out.println(worker.pin(host, dryRun));
+            restartUnlessForced(machine, out);
+        }
+        out.println(
+                "If all servers have moved too, repeat `trireme join` with a server's new address.");
+    }
+
+    private void restartUnlessForced(Machine machine, PrintWriter out)
+            throws IOException, InterruptedException {
+        if (force) {
+            out.println(
+                    "Once the machine has the address, run this command again without --force.");
+        } else {
+            machine.restart();
+        }
     }
 
     private String requireHost() {

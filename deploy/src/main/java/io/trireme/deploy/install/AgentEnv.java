@@ -8,6 +8,7 @@ import io.trireme.node.agent.CaHash;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,6 +23,8 @@ record AgentEnv(String servers, String caHash, List<String> options) {
     /** The flags that {@code init} and {@code join} set themselves. */
     private static final Pattern RESERVED =
             Pattern.compile("--(server|ca-hash|token|token-file|data-dir|node-name)(=.*)?");
+
+    private static final Pattern NODE_IP = Pattern.compile("--node-ip[= ]([^ ,]+)");
 
     static AgentEnv of(HostPort server, CaHash caHash, MachineSpec machine) {
         for (String argument : machine.agentArguments()) {
@@ -60,9 +63,7 @@ record AgentEnv(String servers, String caHash, List<String> options) {
         return new AgentEnv(
                 values.get("SERVERS"),
                 values.get("CA_HASH"),
-                Stream.of(values.getOrDefault("OPTIONS", "").split("\\s+"))
-                        .filter(word -> !word.isEmpty())
-                        .toList());
+                split(values.getOrDefault("OPTIONS", "")));
     }
 
     private static String readText(MachineFiles files) throws IOException {
@@ -72,11 +73,61 @@ record AgentEnv(String servers, String caHash, List<String> options) {
 
     /** Puts a server first in {@code SERVERS}, and keeps the file's other servers and lines. */
     static void addServer(MachineFiles files, HostPort server) throws IOException {
-        String line = "SERVERS=https://" + server + "," + read(files).servers();
+        set(files, "SERVERS", "https://" + server + "," + read(files).servers());
+    }
+
+    /** The node's primary address, unless the agent takes that of the default route. */
+    Optional<String> findAddress() {
+        return NODE_IP.matcher(String.join(" ", options))
+                .results()
+                .findFirst()
+                .map(found -> found.group(1));
+    }
+
+    /** Pins the node's primary address. The address of a second family stays. */
+    AgentEnv withAddress(String address) {
+        String words = String.join(" ", options);
+        String option = "--node-ip=" + address;
+        return withOptions(
+                findAddress().isPresent()
+                        ? NODE_IP.matcher(words).replaceFirst(option)
+                        : words + " " + option);
+    }
+
+    /**
+     * Leaves the address to the agent. A dual-stack node keeps its two, since the agent finds only
+     * one.
+     */
+    AgentEnv withoutAddress() {
+        String words = String.join(" ", options);
+        var found = NODE_IP.matcher(words).results().toList();
+        return found.size() == 1 && !words.startsWith(",", found.getFirst().end())
+                ? withOptions(NODE_IP.matcher(words).replaceFirst(""))
+                : this;
+    }
+
+    private AgentEnv withOptions(String words) {
+        return new AgentEnv(servers, caHash, split(words));
+    }
+
+    private static List<String> split(String words) {
+        return Stream.of(words.split("\\s+")).filter(word -> !word.isEmpty()).toList();
+    }
+
+    /** Replaces {@code OPTIONS}, and keeps the file's other lines. */
+    void writeOptions(MachineFiles files) throws IOException {
+        set(files, "OPTIONS", String.join(" ", options));
+    }
+
+    private static void set(MachineFiles files, String key, String value) throws IOException {
+        String text = readText(files);
+        String line = key + "=" + value;
+        Matcher old = Pattern.compile("(?m)^\\h*" + key + "\\h*=.*").matcher(text);
         MachineFiles.write(
                 files.agentEnv(),
-                readText(files)
-                        .replaceAll("(?m)^\\h*SERVERS\\h*=.*", Matcher.quoteReplacement(line)));
+                old.find()
+                        ? old.replaceAll(Matcher.quoteReplacement(line))
+                        : text.stripTrailing() + "\n" + line + "\n");
     }
 
     String text() {

@@ -42,12 +42,22 @@ record InstallRecord(String command, String options, String caHash) {
             throw new ConfigException(
                     "this machine belongs to another cluster; run `trireme leave` first");
         }
-        if (!equals(found)) {
+        if (!withoutWorkerAddress().equals(found.withoutWorkerAddress())) {
             throw new ConfigException(
                     "this machine was set up by `trireme %s %s`; repeat that command, change the files in %s, or run `trireme leave` first"
-                            .formatted(found.command, found.options, files.etc()));
+                            .formatted(
+                                    found.command,
+                                    found.withoutWorkerAddress().options,
+                                    files.etc()));
         }
         return false;
+    }
+
+    /** A worker's address may change between two runs. */
+    private InstallRecord withoutWorkerAddress() {
+        return options.endsWith(" --agent-only")
+                ? new InstallRecord(command, options.replaceFirst(" --address \\S+", ""), caHash)
+                : this;
     }
 
     /** This record with the CA hash that the machine has joined with, if it has joined. */

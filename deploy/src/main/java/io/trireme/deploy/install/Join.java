@@ -12,9 +12,11 @@ import io.trireme.deploy.pki.SharedSecrets;
 import io.trireme.deploy.settings.ConfiguredFiles;
 import io.trireme.deploy.settings.CopyFiles;
 import io.trireme.node.agent.AgentAccess;
+import io.trireme.node.agent.AgentConfig;
 import io.trireme.node.agent.AgentConfigException;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -32,6 +34,7 @@ public final class Join {
     private final MachineSpec spec;
     private final HostPort through;
     private final JoinToken token;
+    private final boolean addressChosen;
 
     /** Whether the cluster may have this machine as a member because of this run. */
     private boolean askedToAdd;
@@ -41,12 +44,19 @@ public final class Join {
 
     /**
      * @param through a server of the cluster, or a load balancer
+     * @param addressChosen whether the user gave the machine's address
      */
-    public Join(Machine machine, MachineSpec spec, HostPort through, JoinToken token) {
+    public Join(
+            Machine machine,
+            MachineSpec spec,
+            HostPort through,
+            JoinToken token,
+            boolean addressChosen) {
         this.machine = machine;
         this.spec = spec;
         this.through = through;
         this.token = token;
+        this.addressChosen = addressChosen;
     }
 
     public void run() throws IOException, InterruptedException {
@@ -58,7 +68,7 @@ public final class Join {
         boolean resuming = !record.isNew(machine.files());
         boolean configured = resuming && isConfigured();
         if (configured && !spec.server()) {
-            addServerIfUnknown();
+            updateWorker();
         }
         Optional<ServerSetup> setup = configured ? Optional.empty() : prepare(resuming);
         boolean _ =
@@ -73,6 +83,8 @@ public final class Join {
                                 machine.startServersNode(agent.get(), spec.name());
                             } else if (agent.isPresent()) {
                                 machine.startNode(agent.get(), token.bootstrap());
+                                machine.waiter()
+                                        .until("the node's new address", this::requireMoved);
                             }
                             return true;
                         },
@@ -96,19 +108,51 @@ public final class Join {
                 spec.server() ? machine.files().serverConfig() : machine.files().agentEnv());
     }
 
+    /** Applies a new address of the worker or of its server. */
+    private void updateWorker() throws IOException, InterruptedException {
+        boolean added = addServerIfUnknown();
+        boolean edited = new WorkerAddress(machine.files()).update(spec.address(), addressChosen);
+        boolean moved = edited || servesOldAddress();
+        if (moved) {
+            machine.report("The node's address is " + workerAddress() + ".");
+        }
+        if ((added || moved) && machine.services().isRunning(Service.AGENT)) {
+            machine.services().restart(Service.AGENT);
+        }
+    }
+
+    private String workerAddress() throws IOException {
+        return AgentEnv.read(machine.files()).findAddress().orElse(spec.address());
+    }
+
+    private boolean servesOldAddress() throws IOException {
+        AgentConfig agent = machine.findAgent().orElseThrow();
+        return agent.runs(AgentConfig.Part.KUBELET)
+                && new AgentAccess(agent.dataDirectory(), agent.nodeName())
+                        .servesOtherAddress(InetAddress.ofLiteral(workerAddress()));
+    }
+
+    /** The Node may still be Ready from before the move. */
+    private void requireMoved() throws IOException {
+        if (servesOldAddress()) {
+            throw new Waiter.NotYetException(
+                    "it has no serving certificate for "
+                            + workerAddress()
+                            + "; see `kubectl get csr`");
+        }
+    }
+
     /** After a restore or an address change, a worker may know no server that still exists. */
-    private void addServerIfUnknown() throws IOException, InterruptedException {
+    private boolean addServerIfUnknown() throws IOException {
         if (Machine.serversOf(machine.findAgent().orElseThrow())
                 .contains(JoinClient.url(through))) {
-            return;
+            return false;
         }
         // The handshake fails, before anything is changed, unless the server has the cluster's CA.
         SSLContext _ = pinnedTls();
         AgentEnv.addServer(machine.files(), through);
         machine.report("Added " + through + " to the agent's servers.");
-        if (machine.services().isRunning(Service.AGENT)) {
-            machine.services().restart(Service.AGENT);
-        }
+        return true;
     }
 
     /** Checks the cluster, the token and the machine. Returns what a server needs. */
@@ -255,6 +299,7 @@ public final class Join {
                         .orElse(through);
         return spec.agent()
                 ? Optional.of(AgentEnv.of(first, token.caHash(), spec))
+                        .map(env -> spec.server() || addressChosen ? env : env.withoutAddress())
                 : Optional.empty();
     }
 }

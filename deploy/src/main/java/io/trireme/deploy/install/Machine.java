@@ -141,7 +141,7 @@ public final class Machine implements AutoCloseable {
             return Optional.empty();
         }
         var arguments =
-                AgentEnv.read(files).arguments(files).stream()
+                AgentEnv.read(files).withAddress("127.0.0.1").arguments(files).stream()
                         .map(word -> word.startsWith("--node-ip=") ? "--node-ip=127.0.0.1" : word)
                         .toList();
         return Optional.of(agentParser.apply(arguments));
@@ -198,13 +198,15 @@ public final class Machine implements AutoCloseable {
         MachineFiles.write(files.serverConfig(), settings.text());
     }
 
-    /** Restarts the server and waits until it is ready, then restarts the agent if there is one. */
+    /** Restarts the server and waits until it is ready, then the agent. Either may be absent. */
     public void restart() throws IOException, InterruptedException {
-        ServerConfig server = findServer().orElseThrow();
-        services.restart(Service.SERVER);
-        waiter.watch(Service.SERVER);
-        try (var admin = adminOf(server)) {
-            awaitServer(server, admin);
+        Optional<ServerConfig> server = findServer();
+        if (server.isPresent()) {
+            services.restart(Service.SERVER);
+            waiter.watch(Service.SERVER);
+            try (var admin = adminOf(server.get())) {
+                awaitServer(server.get(), admin);
+            }
         }
         if (Files.exists(files.agentEnv())) {
             services.restart(Service.AGENT);

@@ -3,6 +3,7 @@ package io.trireme.node.agent;
 import io.trireme.api.pem.Pem;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,6 +81,19 @@ public final class AgentAccess {
 
     public boolean hasServingCertificate() {
         return Files.exists(state.resolve(NodeCertificate.servingOnServer(nodeName).fileName()));
+    }
+
+    /** Whether the node has a serving certificate that is not valid at this address. */
+    public boolean servesOtherAddress(InetAddress address) throws IOException {
+        if (!hasServingCertificate()) {
+            return false;
+        }
+        var wanted = NodeCertificate.serving(nodeName, address);
+        var stored =
+                Credential.parse(Files.readAllBytes(state.resolve(wanted.fileName())))
+                        .certificate();
+        return !wanted.matches(stored)
+                && !NodeCertificate.servingOnServer(nodeName).matches(stored);
     }
 
     /** The last known endpoints of the {@code kubernetes} Service. */
