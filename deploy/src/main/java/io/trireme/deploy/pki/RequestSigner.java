@@ -135,7 +135,12 @@ public final class RequestSigner implements CertificateSigner {
                 builder.addExtension(
                         Extension.subjectAlternativeName, false, new GeneralNames(names));
             }
-            return PemFiles.certificate(authority.signed(builder));
+            String issued = PemFiles.certificate(authority.signed(builder));
+            // A client that read the CA before a rotation verifies the server by the cross
+            // certificate.
+            return terms.usages().contains("server auth")
+                    ? issued + PemFiles.certificates(authority.crossCertificate())
+                    : issued;
         } catch (IOException e) {
             throw new IllegalArgumentException("not a certificate signing request", e);
         }

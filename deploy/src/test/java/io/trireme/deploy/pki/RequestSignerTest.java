@@ -177,4 +177,25 @@ final class RequestSignerTest {
         assertEquals(
                 NOW.plus(Duration.ofDays(3650)), signer.validUntil(), "the one that was opened");
     }
+
+    @Test
+    void servingCertificateAfterARotationIsValidForAClientWithEitherCa() throws Exception {
+        var old =
+                CertificateAuthority.open(folder.resolve("ca.crt"), folder.resolve("ca.key"), NOW);
+        var next = old.successor("next", NOW);
+        Files.writeString(folder.resolve("ca.crt"), PemFiles.certificate(next.certificate()));
+        Files.writeString(folder.resolve("ca.key"), next.keyText());
+        var terms = new CertificateTerms(NOW, NOW.plusSeconds(60), List.of("server auth"));
+
+        String issued =
+                RequestSigner.find(folder, NOW)
+                        .orElseThrow()
+                        .sign(SERVING.getBytes(US_ASCII), terms);
+
+        var chain = Pem.certificates(issued.getBytes(US_ASCII));
+        assertEquals(2, chain.size());
+        chain.getFirst().verify(next.certificate().getPublicKey());
+        chain.getFirst().verify(chain.getLast().getPublicKey());
+        chain.getLast().verify(old.certificate().getPublicKey());
+    }
 }

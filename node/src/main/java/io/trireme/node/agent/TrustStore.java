@@ -128,8 +128,17 @@ final class TrustStore {
                 || (!current.isEmpty() && !isFrom(credential, current) && isFrom(credential, cas));
     }
 
-    private static boolean isFrom(Credential credential, List<X509Certificate> issuers) {
-        return credential.chain().stream().anyMatch(link -> ClusterTrust.isSignedBy(link, issuers));
+    /**
+     * The chain counts up to the first known CA: a cross certificate leads on to an earlier one.
+     */
+    private boolean isFrom(Credential credential, List<X509Certificate> issuers) {
+        return credential.chain().stream()
+                .filter(
+                        link ->
+                                ClusterTrust.isSignedBy(link, cas)
+                                        || ClusterTrust.isSignedBy(link, retired))
+                .limit(1)
+                .anyMatch(link -> ClusterTrust.isSignedBy(link, issuers));
     }
 
     private static byte[] pem(List<X509Certificate> certificates) {

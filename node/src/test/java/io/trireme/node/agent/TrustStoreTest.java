@@ -113,4 +113,19 @@ final class TrustStoreTest {
 
         assertEquals(List.of(first.certificate()), start(first).cas());
     }
+
+    @Test
+    void crossCertificateDoesNotHideThatAnAbortedRotationDroppedTheIssuer() throws Exception {
+        TrustStore store = start(first);
+        Credential leaf = node(second);
+        var chained =
+                new Credential(
+                        List.of(leaf.certificate(), first.client("CN=second").certificate()),
+                        leaf.key());
+        store.follow(new ClusterTrust(pem(second, first), pem(second), "", true));
+        assertFalse(store.isOutdated(chained));
+
+        store.follow(new ClusterTrust(pem(first), pem(first), "", true));
+        assertTrue(store.isOutdated(chained));
+    }
 }
