@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /**
  * The choice of a proxy by {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY}, as in Go.
  */
-final class ProxyVariables {
+public final class ProxyVariables {
     private static final Pattern WITH_PORT = Pattern.compile("(\\[.*]|[^:]*):(\\d+)");
 
     private final Map<String, String> environment;
@@ -32,9 +32,9 @@ final class ProxyVariables {
      *
      * @param headers its credentials, if any
      */
-    record HttpProxy(Destination destination, HttpHeaders headers) {}
+    public record HttpProxy(Destination destination, HttpHeaders headers) {}
 
-    ProxyVariables(Map<String, String> environment) {
+    public ProxyVariables(Map<String, String> environment) {
         this.environment = environment;
     }
 
@@ -44,7 +44,19 @@ final class ProxyVariables {
      * @throws IllegalArgumentException the variable that applies is not an http or https URL
      */
     Optional<HttpProxy> find(Destination destination) {
-        String variable = destination.tls().isPresent() ? "HTTPS_PROXY" : "HTTP_PROXY";
+        return find(destination.tls().isPresent(), destination);
+    }
+
+    /** As {@link #find(Destination)}, for an http or https URL. */
+    public Optional<HttpProxy> find(URI url) {
+        var authority = UrlAuthority.require(url);
+        return find(
+                url.getScheme().equals("https"),
+                Destination.http(authority.host(), authority.port()));
+    }
+
+    private Optional<HttpProxy> find(boolean tls, Destination destination) {
+        String variable = tls ? "HTTPS_PROXY" : "HTTP_PROXY";
         return value(variable).isEmpty() || isExempt(destination)
                 ? Optional.empty()
                 : Optional.of(proxies.computeIfAbsent(variable, this::parse));

@@ -245,13 +245,13 @@ public final class Archive implements AutoCloseable {
     }
 
     /**
-     * Checks what this server needs to use an off-site archive, and contacts nobody.
+     * Checks what this server needs to use an off-site archive. It tries a bucket.
      *
      * @throws ConfigException naming the file or directory that cannot be used
      */
     public static void validate(ArchiveUrl url) {
         switch (url) {
-            case ArchiveUrl.S3 bucket -> S3Clients.validateFiles(bucket);
+            case ArchiveUrl.S3 bucket -> S3Storage.validate(bucket);
             case ArchiveUrl.Directory(var path) -> {
                 if (!Files.isDirectory(path) || !Files.isWritable(path)) {
                     throw new ConfigException(

@@ -2,9 +2,10 @@ package io.trireme.deploy.archive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Maps;
+
 import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.config.ArchiveUrl;
-import io.trireme.deploy.config.ConfigException;
 
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -17,7 +18,6 @@ import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
@@ -31,12 +31,12 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import javax.net.ssl.TrustManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
@@ -51,19 +51,16 @@ final class S3Clients {
                 url.findOption("endpoint")
                         .or(() -> findVariable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"))
                         .map(URI::create);
-        var http =
-                UrlConnectionHttpClient.builder()
-                        .connectionTimeout(Duration.ofSeconds(5))
-                        .socketTimeout(Duration.ofSeconds(30))
-                        .proxyConfiguration(proxy(endpoint));
         Optional<String> ca = url.findOption("ca").or(() -> findVariable("AWS_CA_BUNDLE"));
-        if (ca.isPresent()) {
-            TrustManager[] trust = trust(ca.get());
-            http.tlsTrustManagersProvider(() -> trust);
-        }
+        var connections =
+                new S3Connections(
+                        System.getenv(),
+                        ca.isPresent() ? Optional.of(trust(ca.get())) : Optional.empty());
         var client =
                 S3Client.builder()
-                        .httpClientBuilder(http)
+                        .httpClient(UrlConnectionHttpClient.create(connections))
+                        // The JDK drops the body of a response that rejects a 100-continue.
+                        .serviceConfiguration(s3 -> s3.expectContinueEnabled(false))
                         .defaultsMode(DefaultsMode.LEGACY)
                         .region(
                                 Region.of(
@@ -90,33 +87,6 @@ final class S3Clients {
         return client.build();
     }
 
-    /** Reads the files that the URL names, and contacts nobody. */
-    static void validateFiles(ArchiveUrl.S3 url) {
-        try {
-            if (url.findOption("ca").isPresent()) {
-                var _ = trust(url.findOption("ca").get());
-            }
-            if (url.findOption("credentials").isPresent()) {
-                var _ = credentials(url);
-            }
-        } catch (IOException | SdkClientException e) {
-            throw new ConfigException("archive-url: " + e.getMessage(), e);
-        }
-    }
-
-    /** As in Kubernetes, a loopback address is never reached through a proxy. */
-    private static ProxyConfiguration proxy(Optional<URI> endpoint) {
-        boolean proxied =
-                endpoint.map(URI::getHost)
-                        .filter(host -> host.matches("localhost|127\\.[\\d.]+|\\[::1]"))
-                        .isEmpty();
-        return ProxyConfiguration.builder()
-                .scheme(endpoint.map(URI::getScheme).orElse("https"))
-                .useSystemPropertyValues(proxied)
-                .useEnvironmentVariablesValues(proxied)
-                .build();
-    }
-
     /** Reads them for each request, so that a replaced file takes effect. */
     private static AwsCredentials credentials(ArchiveUrl.S3 url) {
         if (url.findOption("credentials").isEmpty()
@@ -139,26 +109,31 @@ final class S3Clients {
         Map<String, String> profile = readProfile(file, name);
         String id = profile.get("aws_access_key_id");
         String secret = profile.get("aws_secret_access_key");
-        if (id == null || secret == null) {
+        if (id == null || id.isEmpty() || secret == null || secret.isEmpty()) {
             throw SdkClientException.create(
                     "%s needs aws_access_key_id and aws_secret_access_key under [%s]"
                             .formatted(file, name));
         }
         String token = profile.get("aws_session_token");
-        return token == null
+        return token == null || token.isEmpty()
                 ? AwsBasicCredentials.create(id, secret)
                 : AwsSessionCredentials.create(id, secret, token);
     }
 
     private static Map<String, String> readProfile(Path file, String name) {
         try {
-            byte[] text = TextFiles.decode(Files.readAllBytes(file)).getBytes(UTF_8);
+            // Text that was copied from a web page has no-break and zero-width spaces.
+            byte[] text =
+                    TextFiles.decode(Files.readAllBytes(file))
+                            .replaceAll("\\p{Cf}", "")
+                            .replaceAll("\\p{Zs}", " ")
+                            .getBytes(UTF_8);
             return ProfileFile.builder()
                     .type(ProfileFile.Type.CREDENTIALS)
                     .content(new ByteArrayInputStream(text))
                     .build()
                     .profile(name)
-                    .map(found -> found.properties())
+                    .map(found -> Maps.transformValues(found.properties(), S3Clients::unquoted))
                     .orElse(Map.of());
         } catch (IOException e) {
             throw SdkClientException.create(
@@ -171,7 +146,14 @@ final class S3Clients {
         }
     }
 
-    private static TrustManager[] trust(String file) throws IOException {
+    /** Removes a pair of plain or typographic quotes. */
+    private static String unquoted(String value) {
+        return value.matches("\".*\"|'.*'|\\p{Pi}.*\\p{Pf}")
+                ? value.substring(1, value.length() - 1).strip()
+                : value;
+    }
+
+    private static SSLSocketFactory trust(String file) throws IOException {
         try {
             var certificates =
                     CertificateFactory.getInstance("X.509")
@@ -187,7 +169,9 @@ final class S3Clients {
             var factory =
                     TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(store);
-            return factory.getTrustManagers();
+            var context = SSLContext.getInstance("TLS");
+            context.init(null, factory.getTrustManagers(), null);
+            return context.getSocketFactory();
         } catch (IOException | GeneralSecurityException e) {
             throw new IOException(
                     "cannot read the bucket's CA certificates from " + file + ": " + e, e);

@@ -1,7 +1,9 @@
 package io.trireme.deploy.archive;
 
 import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.deploy.config.ConfigException;
 
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -10,7 +12,10 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.Md5Utils;
 
+import java.io.ByteArrayInputStream;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -18,6 +23,7 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /** A prefix in a bucket. Each file is one request, so an interrupted upload leaves nothing. */
 final class S3Storage implements Storage {
@@ -26,17 +32,63 @@ final class S3Storage implements Storage {
 
     private static final long BYTES_PER_SECOND_MIN = 100 << 10;
 
+    /** An upload up to this size fits the socket buffers. */
+    private static final long BUFFERED_BYTES = 64 << 10;
+
+    /** A command waits 20 s for the plan that includes the check of a bucket. */
+    private static final Duration CHECK_LIMIT = Duration.ofSeconds(8);
+
     private final S3Client client;
     private final ArchiveUrl.S3 url;
+    private volatile boolean keepsDeletedFiles;
 
     private S3Storage(S3Client client, ArchiveUrl.S3 url) {
         this.client = client;
         this.url = url;
     }
 
-    static Storage open(ArchiveUrl.S3 url) throws IOException {
+    static S3Storage open(ArchiveUrl.S3 url) throws IOException {
         try {
             return new S3Storage(S3Clients.create(url), url);
+        } catch (SdkException e) {
+            throw failure(url, e);
+        }
+    }
+
+    /**
+     * Uses each right that the archive needs, on a small file of its own.
+     *
+     * @throws ConfigException with the request that failed and the bucket's reason
+     */
+    static void validate(ArchiveUrl.S3 url) {
+        String name = "write-test-" + UUID.randomUUID();
+        String action = "list";
+        try (S3Storage storage = open(url)) {
+            storage.requireListable();
+            action = "write to";
+            storage.write(name, 1, () -> new ByteArrayInputStream(new byte[1]));
+            action = "read from";
+            try (Closeable _ = () -> storage.delete(name);
+                    InputStream in = storage.read(name)) {
+                in.skipNBytes(1);
+                action = "delete from";
+            }
+        } catch (IOException e) {
+            throw new ConfigException(
+                    "archive-url: cannot %s the bucket: %s".formatted(action, e.getMessage()), e);
+        }
+    }
+
+    private void requireListable() throws IOException {
+        try {
+            client.listObjectsV2(
+                    request ->
+                            request.bucket(url.bucket())
+                                    .prefix(url.prefix())
+                                    .delimiter("/")
+                                    .maxKeys(1)
+                                    .overrideConfiguration(
+                                            more -> more.apiCallTimeout(CHECK_LIMIT)));
         } catch (SdkException e) {
             throw failure(url, e);
         }
@@ -100,21 +152,36 @@ final class S3Storage implements Storage {
     @Override
     public void write(String name, long sizeBytes, Content content) throws IOException {
         Duration limit = UPLOAD_LIMIT.plusSeconds(sizeBytes / BYTES_PER_SECOND_MIN);
+        String md5 = md5(content);
         var opened = new ArrayList<InputStream>();
         try {
             client.putObject(
                     request ->
                             request.bucket(url.bucket())
                                     .key(url.prefix() + name)
+                                    .contentMD5(md5)
                                     .overrideConfiguration(more -> more.apiCallTimeout(limit)),
                     RequestBody.fromContentProvider(
                             () -> open(content, opened), sizeBytes, "application/octet-stream"));
+
         } catch (SdkException | UncheckedIOException e) {
+            if (e instanceof SdkClientException && sizeBytes > BUFFERED_BYTES) {
+                // A server that rejects an upload early closes the connection, and its response
+                // is lost. A request without a body gets the reason.
+                requireListable();
+            }
             throw failure(url, e);
         } finally {
             for (InputStream stream : opened) {
                 stream.close();
             }
+        }
+    }
+
+    /** AWS rejects an upload without a digest if the bucket has a default Object Lock retention. */
+    private static String md5(Content content) throws IOException {
+        try (InputStream in = content.open()) {
+            return Md5Utils.md5AsBase64(in);
         }
     }
 
@@ -130,10 +197,18 @@ final class S3Storage implements Storage {
     @Override
     public void delete(String name) throws IOException {
         try {
-            client.deleteObject(request -> request.bucket(url.bucket()).key(url.prefix() + name));
+            var response =
+                    client.deleteObject(
+                            request -> request.bucket(url.bucket()).key(url.prefix() + name));
+            keepsDeletedFiles = Boolean.TRUE.equals(response.deleteMarker());
         } catch (SdkException e) {
             throw failure(url, e);
         }
+    }
+
+    @Override
+    public boolean keepsDeletedFiles() {
+        return keepsDeletedFiles;
     }
 
     private static IOException failure(ArchiveUrl.S3 url, RuntimeException e) {

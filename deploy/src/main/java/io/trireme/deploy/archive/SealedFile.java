@@ -36,7 +36,7 @@ final class SealedFile {
                 plain,
                 HEADER,
                 CHUNK_BYTES,
-                (index, chunk) -> key.seal(context(name, index), chunk));
+                (index, chunk) -> key.sealRepeatably(context(name, index), chunk));
     }
 
     /** The stream throws {@link DamagedFileException} before it returns a byte that is wrong. */

@@ -37,9 +37,15 @@ interface Storage extends AutoCloseable {
      */
     InputStream read(String name) throws IOException;
 
+    /** The content may be opened several times, and must have the same bytes each time. */
     void write(String name, long sizeBytes, Content content) throws IOException;
 
     void delete(String name) throws IOException;
+
+    /** Whether the last deletion only hid the file, as in a versioned bucket. */
+    default boolean keepsDeletedFiles() {
+        return false;
+    }
 
     @Override
     void close();

@@ -24,7 +24,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The AES-256 key that seals the secrets beside a backup. Its file is one line of base64. A sealed
- * message is a random nonce followed by the AES-GCM ciphertext and tag.
+ * message is a nonce followed by the AES-GCM ciphertext and tag.
  */
 public final class RecoveryKey {
     public static final String FILE_NAME = "recovery.key";
@@ -105,6 +105,29 @@ public final class RecoveryKey {
     public byte[] seal(byte[] header, byte[] message) {
         byte[] nonce = new byte[NONCE_BYTES];
         RANDOM.nextBytes(nonce);
+        return seal(nonce, header, message);
+    }
+
+    /**
+     * As {@link #seal(byte[], byte[])}, but equal arguments give equal bytes, so that an upload's
+     * digest can be computed before it is sent. The nonce is a keyed hash of the arguments, as in
+     * SIV (RFC 5297), so different messages get different nonces.
+     */
+    public byte[] sealRepeatably(byte[] header, byte[] message) {
+        byte[] nonceKey =
+                Hashing.hmacSha256(key.getEncoded()).hashString("trireme-nonce 1", UTF_8).asBytes();
+        byte[] hash =
+                Hashing.hmacSha256(nonceKey)
+                        .newHasher()
+                        .putInt(header.length)
+                        .putBytes(header)
+                        .putBytes(message)
+                        .hash()
+                        .asBytes();
+        return seal(Arrays.copyOf(hash, NONCE_BYTES), header, message);
+    }
+
+    private byte[] seal(byte[] nonce, byte[] header, byte[] message) {
         try {
             byte[] sealed = cipher(Cipher.ENCRYPT_MODE, nonce, header).doFinal(message);
             return ByteBuffer.allocate(NONCE_BYTES + sealed.length).put(nonce).put(sealed).array();

@@ -4,6 +4,7 @@ import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.http.ServerStartException;
 import io.trireme.apiserver.server.ApiServer;
 import io.trireme.deploy.archive.Archive;
+import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.ServerConfig;
@@ -87,7 +88,7 @@ final class SettingsWiring implements SettingsTarget, AutoCloseable {
     }
 
     @Override
-    public void validate(ServerConfig next) throws IOException {
+    public void validate(ServerConfig next, List<String> changed) throws IOException {
         try {
             var _ = StoreSettings.of(next);
             var _ = TokenSigning.of(next);
@@ -101,9 +102,8 @@ final class SettingsWiring implements SettingsTarget, AutoCloseable {
         }
         parts.encryption().validate(next.encryption());
         // An archive that is away for a while must not prevent other changes.
-        var offSite = next.backups().archive().offSite();
-        if (!offSite.equals(parts.config().backups().archive().offSite())) {
-            offSite.ifPresent(Archive::validate);
+        if (changed.contains(ClusterSettings.ARCHIVE_URL)) {
+            next.backups().archive().offSite().ifPresent(Archive::validate);
         }
     }
 

@@ -146,7 +146,7 @@ final class OwnSettings {
         try {
             files.unseal(next, directory);
             Loaded loaded = source.load(next, directory);
-            target.validate(loaded.config());
+            target.validate(loaded.config(), next.keysDifferingFrom(committed()));
             var live = new ArrayList<String>();
             for (String key : changed) {
                 if (target.canApply(key, loaded.config())) {

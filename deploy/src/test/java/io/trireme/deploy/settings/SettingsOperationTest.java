@@ -81,7 +81,7 @@ final class SettingsOperationTest {
         }
 
         @Override
-        public void validate(ServerConfig next) {}
+        public void validate(ServerConfig next, List<String> changed) {}
 
         @Override
         public boolean canApply(String key, ServerConfig next) {
