@@ -36,7 +36,8 @@ final class ArchitectureTest {
                             packages(
                                     "address|archive|backup|certificates|check|console|encryption"),
                             packages("history|images|importing|join|logging|loop|loopback"),
-                            packages("addons|operations|restart|rotation|settings|upgrade"),
+                            packages(
+                                    "addons|operations|restart|rotation|settings|timeline|upgrade"),
                             packages(
                                     "memory|monitoring|roles|scheduling|status|store|support|virtualip"))
                     .layer("configuration")

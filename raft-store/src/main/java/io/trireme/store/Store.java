@@ -94,6 +94,15 @@ public interface Store extends AutoCloseable {
      */
     Backup backup();
 
+    /**
+     * The identity of this member's history.
+     *
+     * @throws UnsupportedOperationException if this implementation records none
+     */
+    default StoreHistory history() {
+        throw new UnsupportedOperationException("this store does not record its history");
+    }
+
     Leases leases();
 
     /** The users and roles that the etcd API enforces. Calls on this interface are not checked. */

@@ -62,6 +62,8 @@ import io.trireme.deploy.status.StatusRoutes;
 import io.trireme.deploy.status.StoreReadiness;
 import io.trireme.deploy.status.VersionMetrics;
 import io.trireme.deploy.store.StoreSettings;
+import io.trireme.deploy.timeline.Timeline;
+import io.trireme.deploy.timeline.TimelineRoute;
 import io.trireme.deploy.upgrade.Upgrades;
 import io.trireme.deploy.virtualip.ApiVirtualIp;
 import io.trireme.deploy.virtualip.PoolRoute;
@@ -280,6 +282,8 @@ public final class Server implements AutoCloseable {
         routes = new ImageSourcesRoute(resources.reader()).before(routes);
         routes = history.before(routes);
         routes = new PoolRoute(config).before(routes);
+        var timeline = new Timeline(store, config.clusterId());
+        routes = new TimelineRoute(timeline).before(routes);
         routes = monitoring.before(routes);
         routes = joins.before(routes);
         routes = operations.before(routes);
@@ -352,6 +356,7 @@ public final class Server implements AutoCloseable {
                                                 leadsLog,
                                                 resources::excludeEndpoints),
                                 () -> ResourceMetrics.start(metricsServer, api, store),
+                                timeline::startRecordingAncestors,
                                 () -> operations.start(leadsLog),
                                 () -> operations.startAddons(leadsLog),
                                 // Last, so that it is the first to stop: others wait for its

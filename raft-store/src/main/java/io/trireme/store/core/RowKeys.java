@@ -29,7 +29,7 @@ import java.util.UUID;
  * v                         the cluster version, unless it is the initial one
  * m                         the state's head
  * c                         how far compaction has deleted
- * r ...                     rows of the caller's own (the applied index of the log)
+ * r ...                     rows that are not hashed: applied index, history marks, ancestors
  * </pre>
  *
  * Numbers are big-endian, so rows sort by them. In history rows a key's zero byte is written as 00
@@ -68,7 +68,7 @@ public final class RowKeys {
         };
     }
 
-    /** A row of the caller's own, written with the state's changes but not read by the core. */
+    /** A row that is written with the state's changes, but that no state transition reads. */
     public static Bytes own(String name) {
         return Bytes.utf8("r" + name);
     }

@@ -15,6 +15,7 @@ import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreActivity;
+import io.trireme.store.StoreHistory;
 import io.trireme.store.StoreSpace;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.Transaction;
@@ -61,6 +62,11 @@ public abstract class ForwardingStore implements Store {
     @Override
     public CompactionOutcome compact(Revision floor) {
         return store.compact(floor);
+    }
+
+    @Override
+    public StoreHistory history() {
+        return store.history();
     }
 
     @Override

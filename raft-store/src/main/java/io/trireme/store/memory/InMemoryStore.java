@@ -17,6 +17,7 @@ import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
+import io.trireme.store.StoreHistory;
 import io.trireme.store.StoreSpace;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.Transaction;
@@ -30,11 +31,14 @@ import io.trireme.store.core.Command;
 import io.trireme.store.core.CommandOutcome;
 import io.trireme.store.core.Compaction;
 import io.trireme.store.core.Entry;
+import io.trireme.store.core.EntryCodec;
 import io.trireme.store.core.EntryReply;
+import io.trireme.store.core.HistoryMarks;
 import io.trireme.store.core.Invariant;
 import io.trireme.store.core.Lease;
 import io.trireme.store.core.LeaseRows;
 import io.trireme.store.core.PendingRows;
+import io.trireme.store.core.RecordedHistory;
 import io.trireme.store.core.RowView;
 import io.trireme.store.core.StateHash;
 import io.trireme.store.core.StateHead;
@@ -48,6 +52,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -55,6 +60,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 
 /**
  * A single-member store that loses its data when it is closed. It has no clock: a lease lasts until
@@ -133,10 +139,19 @@ public final class InMemoryStore implements Store {
     }
 
     @Override
+    public StoreHistory history() {
+        return new RecordedHistory(this::readRows);
+    }
+
+    @Override
     public HashOutcome hash(Revision revision) {
+        return readRows(view -> StateHash.of(view, revision));
+    }
+
+    private <T> T readRows(Function<RowView, T> query) {
         requireOpen();
         try (RowView view = rows.view()) {
-            return StateHash.of(view, revision);
+            return query.apply(view);
         }
     }
 
@@ -214,6 +229,7 @@ public final class InMemoryStore implements Store {
             try (RowView view = rows.view()) {
                 var entry = new Entry(CLIENT, ++sequence, List.of(command));
                 result = StateTransition.apply(entry, view);
+                HistoryMarks.record(result, 1, ByteBuffer.wrap(EntryCodec.encode(entry).array()));
             }
             rows.write(result.changes());
             watches.publish(result);

@@ -22,6 +22,7 @@ import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreActivity;
 import io.trireme.store.StoreException;
+import io.trireme.store.StoreHistory;
 import io.trireme.store.StoreSpace;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.Transaction;
@@ -36,6 +37,7 @@ import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryReply;
 import io.trireme.store.core.Invariant;
 import io.trireme.store.core.LeaseRows;
+import io.trireme.store.core.RecordedHistory;
 import io.trireme.store.core.RowView;
 import io.trireme.store.core.SpaceQuota;
 import io.trireme.store.core.StateHash;
@@ -349,6 +351,11 @@ public final class RatisStore implements Store {
     public Watch watch(KeyRange range, Revision from) {
         serving.require();
         return watches.open(range, from);
+    }
+
+    @Override
+    public StoreHistory history() {
+        return new RecordedHistory(own::read);
     }
 
     @Override

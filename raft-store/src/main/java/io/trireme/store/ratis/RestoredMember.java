@@ -1,10 +1,13 @@
 package io.trireme.store.ratis;
 
+import io.trireme.store.Bytes;
 import io.trireme.store.KeyValue;
 import io.trireme.store.LeaseId;
 import io.trireme.store.Revision;
+import io.trireme.store.StoreHistory;
 import io.trireme.store.backup.BackupReader;
 import io.trireme.store.backup.BackupSummary;
+import io.trireme.store.core.Ancestors;
 import io.trireme.store.core.AuthRows;
 import io.trireme.store.core.PendingRows;
 import io.trireme.store.core.RowView;
@@ -164,6 +167,7 @@ public final class RestoredMember {
         private final RocksRows rows;
         private final StateSeed seed = new StateSeed();
         private PendingRows batch;
+        private Bytes ancestors = Bytes.EMPTY;
 
         /** Part of the state hash, so that members notice if only some of them were filtered. */
         private long filtered;
@@ -190,6 +194,9 @@ public final class RestoredMember {
                 filtered++;
             }
             kept.ifPresent(one -> put(rows -> seed.putKey(rows, one)));
+            if (entry.key().equals(StoreHistory.ANCESTORS_KEY)) {
+                ancestors = entry.value();
+            }
         }
 
         void finish(BackupSummary summary, Revision first) {
@@ -201,6 +208,7 @@ public final class RestoredMember {
             long hash = HexFormat.fromHexDigitsToLong(summary.sha256().substring(0, 16)) + filtered;
             put(rows -> VersionRow.seed(rows, summary.clusterVersion()));
             put(rows -> seed.putHead(rows, first, hash));
+            Ancestors.seed(batch, config.clusterId(), summary.origin().clusterId(), ancestors);
             batch.put(Applied.ROW, Applied.encode(BASE));
             write();
         }

@@ -3,6 +3,7 @@ package io.trireme.store.ratis.statemachine;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.core.Entry;
 import io.trireme.store.core.EntryReply;
+import io.trireme.store.core.HistoryMarks;
 import io.trireme.store.core.Invariant;
 import io.trireme.store.core.LeaseRows;
 import io.trireme.store.core.PendingRows;
@@ -197,6 +198,7 @@ public final class StoreStateMachine extends BaseStateMachine {
             if (!state.folder().clusterVersion().isAtLeast(ClusterVersion.CURRENT)) {
                 recordVersion(result.changes());
             }
+            HistoryMarks.record(result, at.getTerm(), proto.getLogData().asReadOnlyByteBuffer());
             result.changes().put(Applied.ROW, Applied.encode(at));
             state.write(write, result.changes());
             for (StateTransition.LeaseChange change : result.leases()) {

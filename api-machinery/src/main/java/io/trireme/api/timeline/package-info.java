@@ -1,0 +1,2 @@
+/** Positions in a cluster's history, as servers, archives and agents exchange them. Pure. */
+package io.trireme.api.timeline;
