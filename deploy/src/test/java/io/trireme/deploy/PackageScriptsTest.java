@@ -160,6 +160,18 @@ final class PackageScriptsTest {
     }
 
     @Test
+void reinstallationOnAJoinedMachineSaysHowToStartIt() throws Exception {
+install("one");
+Files.createFile(Files.createDirectories(root.resolve("etc/trireme")).resolve("install.json"));
+assertEquals(List.of(), run("sh", "packaging/debian/postinst", "configure").lines());
+maintain("prerm", "remove");
+
+var ended = run("sh", "packaging/debian/postinst", "configure");
+
+assertTrue(ended.lines().getLast().contains("repeat the 'trireme init'"), ended::toString);
+}
+
+@Test
     void journalFormatIsChosenOnlyIfTheOutputIsTheJournal() throws Exception {
         install("one");
         String script = "JOURNAL_STREAM=$(stat -Lc %d:%i /proc/$$/fd/$1) bash \"$0\" server";

@@ -5,6 +5,7 @@ import io.trireme.deploy.cluster.LocalCluster;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.install.InstalledServices;
 import io.trireme.deploy.install.MachineFiles;
+import io.trireme.deploy.install.Service;
 import io.trireme.deploy.operations.RunnerStarter;
 import io.trireme.deploy.pki.PrivateFolder;
 
@@ -31,20 +32,21 @@ public final class RunnerStarters {
             return new Local(folder.get());
         }
         MachineFiles files = MachineFiles.SYSTEM;
-        return new Installed(files, files.serverTrigger(), file.equals(files.serverConfig()));
+        return new Installed(files, Service.SERVER, file.equals(files.serverConfig()));
     }
 
     /** For the agent with that data directory. */
     public static RunnerStarter ofAgent(Path dataDirectory) {
         MachineFiles files = MachineFiles.SYSTEM;
-        return new Installed(files, files.agentTrigger(), dataDirectory.equals(files.agentData()));
+        return new Installed(files, Service.AGENT, dataDirectory.equals(files.agentData()));
     }
 
     /**
-     * @param trigger a file that systemd watches. Nobody reads it
+     * @param caller the service that this process is
      * @param standard whether the calling process uses the paths of the units
      */
-    record Installed(MachineFiles files, Path trigger, boolean standard) implements RunnerStarter {
+    record Installed(MachineFiles files, Service caller, boolean standard)
+            implements RunnerStarter {
         @Override
         public void start(String machine) throws IOException {
             if (standard && files.hasSystemd()) {
@@ -55,13 +57,22 @@ public final class RunnerStarters {
                     throw new ConfigException(
                             "its unit trireme-operation.path is not enabled; run there: sudo trireme operation enable");
                 }
-                Files.writeString(trigger, "");
+                writeTriggers();
             } else if (standard && files.isInstalled()) {
                 spawn();
             } else {
                 throw new ConfigException(
                         "it was started by hand; do this by hand too, or run it under systemd as docs/install.md says");
             }
+        }
+
+        /** During an upgrade, or if it was edited, either unit may still be that of 0.3.0. */
+        private void writeTriggers() throws IOException {
+            if (Files.isDirectory(files.trigger(caller).getParent())) {
+                Files.writeString(files.trigger(caller), "");
+            }
+            Files.writeString(
+                    caller == Service.SERVER ? files.serverTrigger() : files.agentTrigger(), "");
         }
 
         private void spawn() throws IOException {

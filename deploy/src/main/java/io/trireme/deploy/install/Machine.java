@@ -159,7 +159,8 @@ public final class Machine implements AutoCloseable {
             checks.checkStopped(services);
         }
         if (server.isPresent() && !services.isRunning(Service.SERVER)) {
-            checks.checkFiles(server.get());
+            files.findLinkProblem().ifPresent(checks::fail);
+checks.checkFiles(server.get());
             checks.checkPorts(server.get());
             server.get().virtualIp().address().ifPresent(checks::checkVirtualIp);
             checks.checkFsync(server.get().dataDir());

@@ -3,6 +3,7 @@ package io.trireme.deploy.install;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.deploy.cluster.ProcessFile;
+import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.pki.DurableFile;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.pki.RecoveryKey;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The files of an installed machine.
@@ -126,7 +128,12 @@ public record MachineFiles(Path root) {
         return new ProcessFile(root.resolve("run/trireme-operation.pid"));
     }
 
-    /** A write to this file makes systemd start the runner. */
+    /** A write to this file makes systemd start the runner. The unit creates its directory. */
+    public Path trigger(Service service) {
+        return root.resolve("run/trireme-" + service.command() + "/run-tasks");
+    }
+
+    /** The trigger that the units of 0.3.0 watch. */
     public Path serverTrigger() {
         return serverState().resolve("run-tasks");
     }
@@ -222,5 +229,19 @@ public record MachineFiles(Path root) {
                 throw e;
             }
         }
+    }
+
+    /** Says how to replace a link at the server's StateDirectory, which systemd rejects. */
+    Optional<String> findLinkProblem() throws IOException {
+        Path link = serverState();
+        if (!hasSystemd() || !Files.isSymbolicLink(link)) {
+            return Optional.empty();
+        }
+        Path target = link.resolveSibling(Files.readSymbolicLink(link)).normalize();
+        String entry =
+                "%s %s none bind 0 0".formatted(target.toString().replace(" ", "\\040"), link);
+        return Optional.of(
+                "%1$s is a symbolic link, with which systemd cannot start the server; replace it with a bind mount: rm %1$s && mkdir %1$s && printf '%%s\\n' %2$s >>/etc/fstab && systemctl daemon-reload && mount %1$s"
+                        .formatted(link, ShellText.quoted(entry)));
     }
 }

@@ -156,7 +156,9 @@ final class SystemdServices implements Services {
         installUnit(RUNNER_SERVICE);
         installUnit(RUNNER_PATH);
         run("systemctl", "daemon-reload");
-        run("systemctl", "enable", "--now", RUNNER_PATH);
+        run("systemctl", "enable", RUNNER_PATH);
+        // Restart it: a running unit may watch a directory that a mount has covered.
+        run("systemctl", "restart", RUNNER_PATH);
     }
 
     @Override

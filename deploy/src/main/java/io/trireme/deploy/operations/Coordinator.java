@@ -64,13 +64,22 @@ final class Coordinator {
                                     .formatted(
                                             limit.toSeconds(),
                                             detail.isEmpty() ? "" : ": " + detail)
-                            : "%s did not begin it within %d s; is it running, and on this release?"
-                                    .formatted(
-                                            task.place() == Task.Place.CLUSTER
-                                                    ? "the Raft leader"
-                                                    : task.machine(),
-                                            limit.toSeconds());
+                            : describeUnclaimed(task);
             var _ = operations.update(version, state.timeOut(reason, operations.cluster()));
         }
+    }
+
+    private static String describeUnclaimed(Task task) {
+        String reason =
+                "%s did not begin it within %d s; is it running, and on this release?"
+                        .formatted(
+                                task.place() == Task.Place.CLUSTER
+                                        ? "the Raft leader"
+                                        : task.machine(),
+                                CLAIM_TIMEOUT.toSeconds());
+        return task.place() == Task.Place.HOST
+                ? reason
+                        + " With systemd, `sudo trireme operation enable` there restarts trireme-operation.path"
+                : reason;
     }
 }

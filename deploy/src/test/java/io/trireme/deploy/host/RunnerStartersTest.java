@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.install.MachineFiles;
+import io.trireme.deploy.install.Service;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,7 @@ final class RunnerStartersTest {
     }
 
     private void start(boolean standard) throws IOException {
-        new RunnerStarters.Installed(files, files.serverTrigger(), standard).start("m");
+        new RunnerStarters.Installed(files, Service.SERVER, standard).start("m");
     }
 
     private void assertDeclines(boolean standard, String text) {
@@ -52,6 +53,10 @@ final class RunnerStartersTest {
         start(true);
 
         assertEquals(0, Files.size(files.serverTrigger()));
+
+        Files.createDirectories(files.trigger(Service.SERVER).getParent());
+        start(true);
+        assertEquals(0, Files.size(files.trigger(Service.SERVER)));
     }
 
     @Test
@@ -89,6 +94,15 @@ final class RunnerStartersTest {
 
         assertTrue(lines.contains("PathChanged=" + system.serverTrigger()));
         assertTrue(lines.contains("PathChanged=" + system.agentTrigger()));
+        for (Service service : Service.values()) {
+            Path trigger = system.trigger(service);
+            assertTrue(lines.contains("PathChanged=" + trigger));
+            assertTrue(
+                    Files.readAllLines(Path.of("three-nodes", service.unit()))
+                            .contains(
+                                    "RuntimeDirectory="
+                                            + Path.of("/run").relativize(trigger.getParent())));
+        }
         assertTrue(lines.contains("PathExists=" + resume));
         assertTrue(
                 Files.readString(Path.of("three-nodes/trireme-operation.service"))

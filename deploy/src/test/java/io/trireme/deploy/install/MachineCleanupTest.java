@@ -224,6 +224,25 @@ final class MachineCleanupTest {
     }
 
     @Test
+    void linkedStateDirectoryIsRejectedUnderSystemd() throws Exception {
+        var server =
+                ServerSettings.first(
+                        files, spec(Map.of()), IpRange.find("192.0.2.0/24").orElseThrow(), "id");
+        Path disk = Files.createDirectories(files.root().resolve("var/my disk"));
+        Files.createDirectories(files.serverState().getParent());
+        Files.createSymbolicLink(files.serverState(), Path.of("../my disk"));
+        assertEquals(Optional.empty(), files.findLinkProblem());
+        Files.createDirectories(root.resolve("run/systemd/system"));
+
+        Preflight checks = machine.check(Optional.of(server.validate()), Optional.empty());
+
+        assertFails(
+                ConfigException.class,
+                disk.getParent() + "/my\\040disk " + files.serverState() + " none bind",
+                checks::requirePassed);
+    }
+
+    @Test
     void onlyAFirstRunRejectsARunningService() throws Exception {
         running.add(Service.SERVER);
         Preflight first = machine.check(Optional.empty(), Optional.empty());

@@ -116,7 +116,8 @@ final class SystemdServicesTest {
         assertEquals(
                 List.of(
                         "systemctl daemon-reload",
-                        "systemctl enable --now trireme-operation.path",
+                        "systemctl enable trireme-operation.path",
+                        "systemctl restart trireme-operation.path",
                         "systemctl disable --now trireme-operation.path",
                         "systemctl daemon-reload",
                         "systemctl stop trireme-operation.service",
