@@ -56,6 +56,9 @@ api-advertise: 192.0.2.11:6443
 # The server then needs two capabilities (docs/load-balancers.md).
 # api-virtual-ip: 192.0.2.10
 
+# Names and addresses that the server adds to its API certificate, if it has the CA's key.
+# tls-san: [k8s.example.org]
+
 # The API server's connection limit. Each node uses one or two connections, and each connection takes up to 40 KiB
 # of heap. Excess connections are closed at once and counted (trireme_apiserver_connections_refused_total). Size it
 # so that a single server can serve all nodes, and keep the unit's LimitNOFILE higher.

@@ -16,6 +16,8 @@ import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SettingsCopy;
 import io.trireme.deploy.operations.RunnerStarter;
+import io.trireme.deploy.pki.Credential;
+import io.trireme.deploy.pki.Issued;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.server.Server;
 import io.trireme.deploy.settings.SettingsAdoptedException;
@@ -38,6 +40,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+
+import javax.net.ssl.SSLSocket;
 
 /** {@code trireme config} with three servers in this process, for changes without a restart. */
 final class ConfigIT {
@@ -83,6 +87,7 @@ final class ConfigIT {
         setsLive();
         switchesAuthentication();
         unsets();
+        addsACertificateName();
         serverWithoutACopyTakesTheStores();
         startsWithoutAQuorum();
     }
@@ -206,6 +211,41 @@ final class ConfigIT {
                                                 call(names.getLast(), "/metrics").body(),
                                                 StandardCharsets.UTF_8)
                                         .contains("automatic_reloads_total{status=\"success\"} 1"));
+    }
+
+    private void addsACertificateName() throws IOException {
+        assertHas("without a port", run(78, "config", "set", "tls-san=k8s.example.org:6443"));
+        assertHas("DNS name or an IP address", run(78, "config", "set", "tls-san=192.0.2.300"));
+        assertHas("tls-san=k8s.example.org", warningsOfKubeconfig("k8s.example.org"));
+
+        assertHas(
+                "without a restart",
+                run(0, "config", "set", "tls-san=k8s.example.org, *.lb.example.org", "--yes"));
+
+        assertEquals(
+                "",
+                warningsOfKubeconfig("K8s.example.org") + warningsOfKubeconfig("a.lb.example.org"));
+        var admin = cluster.admin();
+        var sockets =
+                TlsContexts.mutual(admin.ca(), admin.certificate(), admin.key()).getSocketFactory();
+        for (String name : names) {
+            ServerConfig config = cluster.configuration(name);
+            assertTrue(Issued.read(config.apiCertificate()).covers("k8s.example.org"));
+            try (var socket =
+                    (SSLSocket)
+                            sockets.createSocket(
+                                    config.apiBind().host(), config.apiBind().port())) {
+                assertEquals(
+                        Credential.read(config.certificates().getFirst()).chain().getFirst(),
+                        socket.getSession().getPeerCertificates()[0]);
+            }
+        }
+    }
+
+    private String warningsOfKubeconfig(String server) {
+        var command = new CommandRun();
+        assertEquals(0, command.run("kubeconfig", "--server=" + server, "--dir=" + directory));
+        return command.err.toString();
     }
 
     private void unsets() {

@@ -1,6 +1,7 @@
 package io.trireme.deploy.certificates;
 
 import io.trireme.apiserver.metrics.MetricSource;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.CertificateRenewal;
 import io.trireme.deploy.pki.Issued;
@@ -26,10 +27,8 @@ public final class CertificateRotation implements AutoCloseable {
     private static final Duration POLL = Duration.ofSeconds(5);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
-    /** Polls between two checks for renewal and expiry: an hour and a day. */
-    private static final int RENEWAL_POLLS = 720;
-
-    private static final int WARNING_POLLS = 24 * RENEWAL_POLLS;
+    private static final Duration RENEWAL_PERIOD = Duration.ofHours(1);
+    private static final long WARNING_POLLS = Duration.ofDays(1).dividedBy(POLL);
 
     private final ServerConfig config;
     private final InstantSource clock;
@@ -43,8 +42,11 @@ public final class CertificateRotation implements AutoCloseable {
 
     private volatile boolean renewable;
 
+    /** The wall time of the last check for renewal. Owned by the thread. */
+    private Instant checked = Instant.MIN;
+
     private CertificateRotation(ServerConfig config, InstantSource clock) throws IOException {
-        this.keys = new LoadedKeys(config.pkiDir(), clock);
+        this.keys = new LoadedKeys(config, clock);
         this.config = config;
         this.clock = clock;
     }
@@ -82,6 +84,21 @@ public final class CertificateRotation implements AutoCloseable {
                         .log("certificate renewal failed");
             }
         }
+        try {
+            new ApiCertificateNames(config).addMissing(now);
+        } catch (IOException | RuntimeException e) {
+            log.atWarn().addKeyValue("reason", e).log("cannot add the names of tls-san");
+        }
+    }
+
+    /** Adds the names of a changed configuration to the API's certificate, and serves it. */
+    public void addNames(ServerConfig next) {
+        try {
+            new ApiCertificateNames(next).addMissing(clock.instant());
+        } catch (IOException e) {
+            throw new ConfigException("cannot replace " + next.apiCertificate() + ": " + e, e);
+        }
+        reload();
     }
 
     /** Registers the user of a certificate, before {@link #start}. */
@@ -146,15 +163,22 @@ public final class CertificateRotation implements AutoCloseable {
         }
     }
 
+    /** The period is in wall time, so a clock that jumps in either direction causes a check. */
+    void poll() {
+        Instant now = clock.instant();
+        if (now.isBefore(checked) || !now.isBefore(checked.plus(RENEWAL_PERIOD))) {
+            checked = now;
+            renewDue(config, now);
+            renewable = checkRenewable();
+        }
+        reload();
+    }
+
     private void run() {
         try {
             long polls = 0;
             do {
-                if (polls % RENEWAL_POLLS == 0) {
-                    renewDue(config, clock.instant());
-                    renewable = checkRenewable();
-                }
-                reload();
+                poll();
                 if (polls++ % WARNING_POLLS == 0) {
                     expiry.warn(clock.instant());
                 }

@@ -4,6 +4,7 @@ import io.trireme.api.pem.ClusterTrust;
 import io.trireme.apiserver.tokens.TokenKeys;
 import io.trireme.controllers.certificates.CertificateSigner;
 import io.trireme.controllers.certificates.CertificateTerms;
+import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.CaBundle;
 import io.trireme.deploy.pki.CertificateFiles;
 import io.trireme.deploy.pki.ClusterPki;
@@ -26,12 +27,13 @@ public final class LoadedKeys {
 
     private record Ca(CaBundle bundle, Optional<RequestSigner> signer) {}
 
-    LoadedKeys(Path pkiDir, InstantSource clock) throws IOException {
-        this.pkiDir = pkiDir;
+    LoadedKeys(ServerConfig config, InstantSource clock) throws IOException {
+        this.pkiDir = config.pkiDir();
         var files = CertificateFiles.of(pkiDir, "ca");
         this.ca =
                 Reloaded.read(
-                        List.of(files.certificate(), files.key()),
+                        // The signer denies nodes the names in the API's certificate.
+                        List.of(files.certificate(), files.key(), config.apiCertificate()),
                         () ->
                                 new Ca(
                                         CaBundle.read(pkiDir, clock.instant()),

@@ -94,7 +94,7 @@ public final class CertificatesCommand implements Runnable {
             name = "renew",
             description = {
                 "Renews the server's and the operator's certificates now, with new keys and the same names.",
-                "A running server loads them within seconds."
+                "A running server loads them within seconds. To add a name, run `trireme config set tls-san=NAME`."
             },
             mixinStandardHelpOptions = true)
     int renew(@Mixin ReportFormat output) throws IOException {

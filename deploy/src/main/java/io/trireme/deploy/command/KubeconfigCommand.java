@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.join.KubeconfigText;
 import io.trireme.deploy.pki.CertificateAuthority.Subject;
+import io.trireme.deploy.pki.Issued;
 import io.trireme.deploy.pki.UserCertificate;
 
 import picocli.CommandLine.Command;
@@ -19,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -101,7 +104,9 @@ public final class KubeconfigCommand implements Callable<Integer> {
 
     private HostPort address(AdminEndpoint endpoint) throws IOException {
         if (server != null) {
-            return JoinCommand.parseAddress(server);
+            HostPort address = JoinCommand.parseAddress(server);
+            warnUnlessCertified(address.host());
+            return address;
         }
         Optional<ServerConfig> config = cluster.server();
         if (config.isEmpty()) {
@@ -110,5 +115,24 @@ public final class KubeconfigCommand implements Callable<Integer> {
         return config.get().virtualIp().ip().isPresent()
                 ? config.get().apiForClients()
                 : endpoint.advertised().getFirst();
+    }
+
+    /** It is not an error, because another server's certificate may have the name. */
+    private void warnUnlessCertified(String host) throws IOException {
+        ServerConfig config = cluster.serversHere().getFirst();
+        if (!Files.exists(config.apiCertificate())
+                || Issued.read(config.apiCertificate()).covers(host)) {
+            return;
+        }
+        var names = new ArrayList<>(config.certificateNames());
+        names.add(host);
+        var err = spec.commandLine().getErr();
+        err.printf(
+                "warning: the certificate of %s is not valid for %s, so kubectl will reject it. Unless that is another server's own address, run: %s%n",
+                config.name(),
+                host,
+                cluster.hint(
+                        "config set " + ShellText.quoted("tls-san=" + String.join(",", names))));
+        err.flush();
     }
 }

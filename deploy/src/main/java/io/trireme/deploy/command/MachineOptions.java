@@ -33,7 +33,7 @@ final class MachineOptions {
             split = ",",
             paramLabel = "NAME",
             description =
-                    "another name or address for the API server's certificate; servers that join later inherit it")
+                    "another name or address for the API server's certificate; servers that join later inherit it, and `trireme config set tls-san=NAME` adds one afterwards")
     private List<String> names = List.of();
 
     @Option(

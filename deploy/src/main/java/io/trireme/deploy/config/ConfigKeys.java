@@ -91,7 +91,7 @@ public final class ConfigKeys {
                 keys,
                 new Key(Scope.CLUSTER, ""),
                 """
-                self-repair self-repair-interval api-connections-max
+                self-repair self-repair-interval api-connections-max tls-san
                 quota-backend-bytes auto-compaction-mode auto-compaction-retention upgrade-finish-after
                 backup-interval backup-retention
                 archive-retention archive-max-bytes archive-url archive-url-retention archive-rehearsal-interval
@@ -148,7 +148,8 @@ public final class ConfigKeys {
     public static void requireKnown(String key) {
         if (!KEYS.containsKey(key)) {
             throw new ConfigException(
-                    "unknown key \"%s\"; `trireme config get --all` lists the keys".formatted(key));
+                    "unknown key \"%s\"; %s`trireme config get --all` lists the keys"
+                            .formatted(key, hintFor(key)));
         }
     }
 
@@ -161,5 +162,12 @@ public final class ConfigKeys {
             throw new ConfigException(
                     "%s cannot be a cluster setting: %s".formatted(key, KEYS.get(key).reason()));
         }
+    }
+
+    /** For a flag of kube-apiserver that has another form here: a clause with its separator. */
+    static String hintFor(String unknownKey) {
+        return unknownKey.startsWith("oidc-")
+                ? "OIDC issuers belong in the file that authentication-config names (docs/security.md); "
+                : "";
     }
 }

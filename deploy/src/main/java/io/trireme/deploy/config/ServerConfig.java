@@ -47,6 +47,7 @@ import java.util.stream.Stream;
  * @param controllers which controllers run, and their timeouts
  * @param metricsServer whether the built-in metrics server runs
  * @param scheduler whether the built-in scheduler runs, and its policy
+ * @param certificateNames further names that the API server's certificate must have
  */
 public record ServerConfig(
         String name,
@@ -78,7 +79,8 @@ public record ServerConfig(
         SchedulerSettings scheduler,
         AuditSettings audit,
         AuthenticationSettings authentication,
-        RepairSettings repair) {
+        RepairSettings repair,
+        List<String> certificateNames) {
 
     public static final String SERVICE_CIDR_DEFAULT = "10.0.0.0/24";
 
@@ -137,6 +139,72 @@ public record ServerConfig(
                 apiBind,
                 Stream.concat(members.values().stream(), Stream.of(apiAdvertise)),
                 network);
+    }
+
+    /** Without further certificate names. */
+    public ServerConfig(
+            String name,
+            String clusterId,
+            Path dataDir,
+            Path pkiDir,
+            SortedMap<String, HostPort> members,
+            boolean join,
+            HostPort apiBind,
+            HostPort apiAdvertise,
+            int apiConnectionsMax,
+            SpaceSettings space,
+            BackupSettings backups,
+            OutgoingSettings outgoing,
+            Optional<EtcdDoor> etcd,
+            Optional<Path> tokenFile,
+            Optional<Path> authorizationConfig,
+            TokenSettings tokens,
+            String serviceCidr,
+            NetworkConfig network,
+            VirtualIpSettings virtualIp,
+            boolean allowPrivileged,
+            Set<FeatureGate> features,
+            LeaseTimes leases,
+            EncryptionSettings encryption,
+            UpgradeSettings upgrade,
+            ControllerSettings controllers,
+            boolean metricsServer,
+            SchedulerSettings scheduler,
+            AuditSettings audit,
+            AuthenticationSettings authentication,
+            RepairSettings repair) {
+        this(
+                name,
+                clusterId,
+                dataDir,
+                pkiDir,
+                members,
+                join,
+                apiBind,
+                apiAdvertise,
+                apiConnectionsMax,
+                space,
+                backups,
+                outgoing,
+                etcd,
+                tokenFile,
+                authorizationConfig,
+                tokens,
+                serviceCidr,
+                network,
+                virtualIp,
+                allowPrivileged,
+                features,
+                leases,
+                encryption,
+                upgrade,
+                controllers,
+                metricsServer,
+                scheduler,
+                audit,
+                authentication,
+                repair,
+                List.of());
     }
 
     /** With the default self-repair. */
@@ -344,7 +412,8 @@ public record ServerConfig(
                         SchedulerSettings.load(settings),
                         AuditSettings.load(settings),
                         AuthenticationSettings.load(settings),
-                        RepairSettings.load(settings));
+                        RepairSettings.load(settings),
+                        CertificateNames.load(settings));
         settings.refuseUnknown();
         return config;
     }

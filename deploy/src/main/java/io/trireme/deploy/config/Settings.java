@@ -396,7 +396,9 @@ public final class Settings {
                     source
                             + ": unknown key "
                             + String.join(", ", unknown)
-                            + "; known keys are "
+                            + "; "
+                            + ConfigKeys.hintFor(unknown.first())
+                            + "known keys are "
                             + String.join(", ", taken));
         }
     }

@@ -45,10 +45,13 @@ record InstallRecord(String command, String options, String caHash) {
         if (!withoutWorkerAddress().equals(found.withoutWorkerAddress())) {
             throw new ConfigException(
                     "this machine was set up by `trireme %s %s`; repeat that command, change the files in %s, or run `trireme leave` first"
-                            .formatted(
-                                    found.command,
-                                    found.withoutWorkerAddress().options,
-                                    files.etc()));
+                                    .formatted(
+                                            found.command,
+                                            found.withoutWorkerAddress().options,
+                                            files.etc())
+                            + (options.contains("--tls-san ")
+                                    ? ". To add a certificate name, run `trireme config set tls-san=NAME`"
+                                    : ""));
         }
         return false;
     }

@@ -2,12 +2,12 @@ package io.trireme.deploy.install;
 
 import io.trireme.api.names.IpAddress;
 import io.trireme.api.names.Names;
+import io.trireme.deploy.config.CertificateNames;
 import io.trireme.deploy.config.ConfigException;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -34,17 +34,7 @@ public record MachineSpec(
                             + name
                             + "\" is not a valid node name: use lowercase letters, digits, '-' and '.'; set one with --name");
         }
-        for (String one : names) {
-            if (IpAddress.findStrict(one).isEmpty()
-                    && !Names.dns1123Subdomain(
-                                    one.toLowerCase(Locale.ROOT).replaceFirst("^\\*\\.", ""))
-                            .isEmpty()) {
-                throw new ConfigException(
-                        "--tls-san \""
-                                + one
-                                + "\" must be a DNS name or an IP address, without a port");
-            }
-        }
+        names.forEach(one -> CertificateNames.requireValid("--tls-san", one));
         names = List.copyOf(names);
         settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
         agentArguments = List.copyOf(agentArguments);

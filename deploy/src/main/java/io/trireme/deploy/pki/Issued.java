@@ -44,7 +44,9 @@ public record Issued(
 
     /** Whether the certificate is valid for a DNS name or IP address. */
     public boolean covers(String host) {
-        return names.contains(CertificateAuthority.canonical(host));
+        String exact = CertificateAuthority.canonical(host);
+String wildcard = exact.replaceFirst("^[^.]+\\.", "*.");
+return names.stream().anyMatch(name -> name.equalsIgnoreCase(exact) || name.equalsIgnoreCase(wildcard));
     }
 
     /** One line for the operator. */

@@ -4,6 +4,8 @@ import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.http.ServerStartException;
 import io.trireme.apiserver.server.ApiServer;
 import io.trireme.deploy.archive.Archive;
+import io.trireme.deploy.certificates.ApiCertificateNames;
+import io.trireme.deploy.config.CertificateNames;
 import io.trireme.deploy.config.ClusterSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigSource;
@@ -101,6 +103,7 @@ final class SettingsWiring implements SettingsTarget, AutoCloseable {
             throw new ConfigException(e.getMessage(), e);
         }
         parts.encryption().validate(next.encryption());
+        new ApiCertificateNames(next).requireAddable();
         // An archive that is away for a while must not prevent other changes.
         if (changed.contains(ClusterSettings.ARCHIVE_URL)) {
             next.backups().archive().offSite().ifPresent(Archive::validate);
@@ -110,7 +113,8 @@ final class SettingsWiring implements SettingsTarget, AutoCloseable {
     @Override
     public boolean canApply(String key, ServerConfig next) throws IOException {
         return switch (key) {
-            case "token-file", "audit-policy-file", "backup-retention" -> true;
+            case "token-file", "audit-policy-file", "backup-retention", CertificateNames.KEY ->
+                    true;
             case "authentication-config" -> {
                 var file = next.authentication().configFile();
                 yield file.isPresent() && api.join().authentication().canSwitchTo(file.get());
@@ -122,6 +126,7 @@ final class SettingsWiring implements SettingsTarget, AutoCloseable {
     @Override
     public void apply(String key, ServerConfig next) {
         switch (key) {
+            case CertificateNames.KEY -> parts.certificates().addNames(next);
             case "token-file" -> api.join().reloadTokenFile(Server.apiServerConfig(next));
             case "audit-policy-file" -> api.join().reloadAuditPolicy(Server.apiServerConfig(next));
             case "backup-retention" -> parts.backups().retain(next.backups().retention());

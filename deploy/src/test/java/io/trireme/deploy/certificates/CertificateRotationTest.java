@@ -3,12 +3,14 @@ package io.trireme.deploy.certificates;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 
 import io.trireme.apiserver.metrics.LabelledMetrics;
 import io.trireme.apiserver.metrics.PrometheusText;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.CertificateRenewal;
 import io.trireme.deploy.pki.ClusterPki;
@@ -80,8 +82,7 @@ final class CertificateRotationTest {
 
     private void runOnDay(int day) {
         now = CREATED.plus(Duration.ofDays(day));
-        CertificateRotation.renewDue(config, now);
-        rotation.reload();
+        rotation.poll();
     }
 
     private Credential raftFiles() throws IOException {
@@ -205,5 +206,60 @@ final class CertificateRotationTest {
 
         assertEquals(keyReplaced ? renewed : old, raftFiles());
         assertFalse(Files.exists(staged));
+    }
+
+    @Test
+    void certificatesFromTheFutureAreReplacedAtTheNextPoll() throws IOException {
+        runOnDay(400);
+
+        runOnDay(1);
+
+        assertEquals(raftFiles(), used.getLast());
+        assertExpiresOnDay("s-apiserver.crt", 366);
+    }
+
+    @Test
+    void configuredNameIsAddedOnceAndOthersStay() throws IOException {
+        var named =
+                ServerConfig.load(
+                        pki.resolve("server.yaml"),
+                        List.of("--tls-san=new.example.org,2001:db8::1"));
+
+        CertificateRotation.renewDue(named, now);
+        String first = Files.readString(config.apiCertificate());
+        CertificateRotation.renewDue(named, now);
+
+        assertEquals(first, Files.readString(config.apiCertificate()));
+        for (String name : List.of("api.example.org", "new.example.org", "2001:db8::1")) {
+            assertTrue(Issued.read(config.apiCertificate()).covers(name), name);
+        }
+    }
+
+    @Test
+    void nodesCannotGetACertificateForAnAddedName() {
+        rotation.addNames(
+                ServerConfig.load(
+                        pki.resolve("server.yaml"), List.of("--tls-san=new.example.org")));
+
+        assertTrue(
+                rotation.keys()
+                        .findSigner()
+                        .orElseThrow()
+                        .apiServerHosts()
+                        .contains("new.example.org"));
+    }
+
+    @Test
+    void nameCannotBeAddedWithoutTheCaKey() throws IOException {
+        Files.delete(pki.resolve("ca.key"));
+        var named =
+                ServerConfig.load(
+                        pki.resolve("server.yaml"),
+                        List.of("--tls-san=api.example.org,new.example.org"));
+
+        var thrown =
+                assertThrows(ConfigException.class, new ApiCertificateNames(named)::requireAddable);
+
+        assertTrue(thrown.getMessage().contains("--server s=new.example.org`"), thrown::getMessage);
     }
 }

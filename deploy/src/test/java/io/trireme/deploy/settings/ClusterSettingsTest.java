@@ -148,6 +148,7 @@ final class ClusterSettingsTest {
         "data-dir=/x, belongs to one server",
         "no-such=1, unknown key",
         "backup-retention, KEY=VALUE",
+        "oidc-issuer-url=https://id.example, authentication-config",
         "backup-retention=, config unset",
         "token-file=/no/such/file, no such file"
     })
