@@ -1,6 +1,9 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.install.LocalProblems;
+import io.trireme.deploy.install.MachineFiles;
+import io.trireme.deploy.pki.AdminKubeconfig;
 import io.trireme.deploy.pki.CaBundle;
 import io.trireme.deploy.pki.CertificateRenewal;
 import io.trireme.deploy.pki.Issued;
@@ -12,6 +15,7 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -71,24 +75,33 @@ public final class CertificatesCommand implements Runnable {
                             Issued.read(renewal.files().certificate()),
                             mode(renewal.findObstacle())));
         }
+        rows.addAll(kubeconfigRows());
+        var warnings = new ArrayList<String>();
+        for (var server : cluster.serversHere()) {
+            new LocalProblems(server)
+                    .findInvalidCertificate(InstantSource.system().instant())
+                    .ifPresent(warnings::add);
+        }
         boolean awaitsFinish = CaBundle.awaitsFinish(cluster.serversHere().getFirst().pkiDir());
         if (output.isJson()) {
-            output.print(spec.commandLine().getOut(), new Status(rows, awaitsFinish));
+            output.print(spec.commandLine().getOut(), new Status(rows, awaitsFinish, warnings));
             return 0;
         }
         print(rows, output);
+        warnings.forEach(one -> spec.commandLine().getOut().println("warning: " + one));
         if (awaitsFinish) {
             spec.commandLine()
                     .getOut()
                     .println(
                             "A CA rotation has not been finished, so the old CAs are still trusted; run `%s`."
                                     .formatted(cluster.hint("certificates rotate-ca --finish")));
-            spec.commandLine().getOut().flush();
         }
+        spec.commandLine().getOut().flush();
         return 0;
     }
 
-    private record Status(List<Row> certificates, boolean rotationAwaitsFinish) {}
+    private record Status(
+            List<Row> certificates, boolean rotationAwaitsFinish, List<String> warnings) {}
 
     @Command(
             name = "renew",
@@ -109,6 +122,12 @@ public final class CertificatesCommand implements Runnable {
                             : renewal.renew(List.of(), InstantSource.system().instant());
             rows.add(Row.of(certificate, mode(obstacle)));
         }
+        Optional<AdminKubeconfig> kubeconfig = findKubeconfig();
+        if (kubeconfig.isPresent()
+                && Files.isWritable(kubeconfig.get().file())
+                && kubeconfig.get().renew()) {
+            rows.addAll(kubeconfigRows());
+        }
         print(rows, output);
         if (skipped > 0) {
             throw new ConfigException(
@@ -116,6 +135,21 @@ public final class CertificatesCommand implements Runnable {
                             .formatted(skipped, rows.size()));
         }
         return 0;
+    }
+
+    private Optional<AdminKubeconfig> findKubeconfig() {
+        return cluster.server().flatMap(AdminKubeconfig::find);
+    }
+
+    private List<Row> kubeconfigRows() throws IOException {
+        Optional<AdminKubeconfig> kubeconfig = findKubeconfig();
+        if (kubeconfig.isEmpty()) {
+            return List.of();
+        }
+        MachineFiles files = MachineFiles.SYSTEM;
+        boolean runner = files.hasSystemd() ? files.isRunnerEnabled() : files.isInstalled();
+        String mode = mode(runner ? Optional.empty() : Optional.of("operations are not enabled"));
+        return kubeconfig.get().findCertificate().map(one -> Row.of(one, mode)).stream().toList();
     }
 
     private static String mode(Optional<String> obstacle) {

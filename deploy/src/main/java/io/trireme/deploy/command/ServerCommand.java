@@ -7,6 +7,7 @@ import io.trireme.deploy.config.ConfigSource;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.host.RunnerStarters;
 import io.trireme.deploy.host.ValidatingStarter;
+import io.trireme.deploy.install.LocalProblems;
 import io.trireme.deploy.memory.HeapWatch;
 import io.trireme.deploy.memory.IdleMemory;
 import io.trireme.deploy.pki.CertificateCheck;
@@ -113,7 +114,14 @@ public final class ServerCommand implements Callable<Integer> {
                 | MemberStartException
                 | EtcdStartException
                 | ServerStartException e) {
-            String why = e.getMessage() + (isPortInUse(e) ? PORT_ADVICE : "");
+            String why =
+                    e.getMessage()
+                            + (isPortInUse(e)
+                                    ? PORT_ADVICE
+                                    : new LocalProblems(config)
+                                            .findLostAddress()
+                                            .map("; "::concat)
+                                            .orElse(""));
             spec.commandLine().getErr().println("trireme: " + why);
             log.atError().addKeyValue("reason", why).log("server did not start");
             return exitCode(e);

@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.cluster.LocalStatus;
+import io.trireme.deploy.install.LocalProblems;
 import io.trireme.deploy.status.LocalNodeStatus;
 import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.status.StatusTable;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Spec;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -48,7 +50,8 @@ public final class StatusCommand implements Callable<Integer> {
         var out = spec.commandLine().getOut();
         try (var reader = cluster.statusReader(timeout.orElse(defaultTimeout()))) {
             while (true) {
-                var status = reader.readWithAvailability();
+                var status =
+                        reader.readWithAvailability().withWarnings(localProblems(clock.instant()));
                 List<LocalNodeStatus> nodes =
                         cluster.server().isEmpty() ? LocalStatus.nodes(cluster.local()) : List.of();
                 out.println(
@@ -67,6 +70,10 @@ public final class StatusCommand implements Callable<Integer> {
                 Thread.sleep(Duration.ofSeconds(1));
             }
         }
+    }
+
+    private List<String> localProblems(Instant now) {
+        return cluster.server().map(server -> new LocalProblems(server).all(now)).orElse(List.of());
     }
 
     /**

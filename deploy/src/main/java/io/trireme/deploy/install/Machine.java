@@ -1,5 +1,6 @@
 package io.trireme.deploy.install;
 
+import io.trireme.deploy.pki.AdminKubeconfig;
 import com.sun.security.auth.module.UnixSystem;
 
 import io.fabric8.kubernetes.api.model.Node;
@@ -224,7 +225,7 @@ checks.checkFiles(server.get());
     }
 
     /**
-     * Waits until the server is ready, and writes the administrator's kubeconfig if it is missing.
+     * Waits until the server is ready, and writes or renews the administrator's kubeconfig.
      */
     void awaitServer(ServerConfig server, JoinClient admin)
             throws IOException, InterruptedException {
@@ -238,8 +239,10 @@ checks.checkFiles(server.get());
                         viaVirtualIp::requireReady);
             }
         }
-        if (!Files.exists(files.adminKubeconfig())) {
-            var client = ClusterPki.admin(server.pkiDir());
+        var client = ClusterPki.admin(server.pkiDir());
+if (Files.exists(files.adminKubeconfig())) {
+if (!new AdminKubeconfig(files.adminKubeconfig(), client).renew()) { report("warning: " + files.adminKubeconfig() + " has other users or clusters, and is not renewed"); }
+} else {
             var kubeconfig =
                     new KubeconfigText(
                             "https://" + server.apiForClients(), Files.readAllBytes(client.ca()));

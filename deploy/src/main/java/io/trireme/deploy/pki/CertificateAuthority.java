@@ -315,7 +315,9 @@ public final class CertificateAuthority {
     }
 
     private boolean isUsable(X509Certificate issued, PrivateKey issuedKey, Instant now) {
-        return CertificateCheck.isSignedBy(issued, certificate)
+        // Before the CA's own start, it is the clock that is wrong now.
+boolean fromTheFuture = now.isBefore(issued.getNotBefore().toInstant()) && !now.isBefore(certificate.getNotBefore().toInstant());
+return !fromTheFuture && CertificateCheck.isSignedBy(issued, certificate)
                 && PemFiles.belongTogether(issued, issuedKey)
                 && issued.getNotAfter().toInstant().isAfter(now.plus(RENEWAL_LEAD));
     }

@@ -30,11 +30,19 @@ public final class CertificateCheck {
         }
         Instant end = shown.getNotAfter().toInstant();
         if (!end.isAfter(now)) {
+            if (!authority.getNotAfter().toInstant().isAfter(now)) {
+                // Not a ConfigException: systemd must retry, since NTP may soon correct the clock.
+                throw new IOException(
+                        "the clock reads %s, and the CA %s expired at %s; correct the clock, or see docs/certificates.md"
+                                .formatted(now, ca, authority.getNotAfter().toInstant()));
+            }
             throw new ConfigException(
                     "the certificate "
                             + certificate
                             + " expired at "
                             + end
+                            + ", and the clock reads "
+                            + now
                             + "; issue a new one with: "
                             + CommandHint.of("pki"));
         }

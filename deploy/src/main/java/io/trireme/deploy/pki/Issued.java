@@ -1,5 +1,7 @@
 package io.trireme.deploy.pki;
 
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -15,7 +17,7 @@ import java.util.Locale;
  * @param names the DNS names and IP addresses of a server's certificate
  */
 public record Issued(
-        Path file, Action action, String subject, List<String> names, Instant expires) {
+        Path file, Action action, String subject, List<String> names, Instant starts, Instant expires) {
     /** The change to the file. */
     public enum Action {
         CREATED,
@@ -39,7 +41,7 @@ public record Issued(
                 action,
                 certificate.getSubjectX500Principal().getName(),
                 List.copyOf(CertificateAuthority.addressesOf(certificate)),
-                certificate.getNotAfter().toInstant());
+                certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
     }
 
     /** Whether the certificate is valid for a DNS name or IP address. */
@@ -49,7 +51,14 @@ String wildcard = exact.replaceFirst("^[^.]+\\.", "*.");
 return names.stream().anyMatch(name -> name.equalsIgnoreCase(exact) || name.equalsIgnoreCase(wildcard));
     }
 
-    /** One line for the operator. */
+    /** Why the certificate is not valid at a time, as the rest of a sentence about its file. */
+public Optional<String> findInvalidity(Instant now) {
+String clock = ", and this machine's clock reads " + now.truncatedTo(ChronoUnit.SECONDS);
+if (now.isBefore(starts)) { return Optional.of("is not valid before " + starts + clock); }
+return now.isBefore(expires) ? Optional.empty() : Optional.of("expired at " + expires + clock);
+}
+
+/** One line for the operator. */
     public String line() {
         return "%-8s %-32s until %s  %s"
                 .formatted(

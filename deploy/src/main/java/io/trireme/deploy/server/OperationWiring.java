@@ -1,5 +1,6 @@
 package io.trireme.deploy.server;
 
+import io.trireme.deploy.certificates.KubeconfigWatch;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.registry.ResourceApi;
@@ -88,7 +89,8 @@ final class OperationWiring {
                         runners,
                         parts.resources().reader(),
                         parts.admin()));
-        routes.add(new OperationRoutes(operations)::before);
+        observers.add(new KubeconfigWatch(parts.config(), runners, parts.clock()));
+routes.add(new OperationRoutes(operations)::before);
         parts.monitor().extendDocuments(this::describe);
 
         routes.add(upgrades.routes(operations));

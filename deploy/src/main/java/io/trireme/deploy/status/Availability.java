@@ -6,6 +6,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The part of {@code /trireme/v1/cluster} that {@code trireme status} shows.
@@ -43,6 +44,16 @@ public record Availability(
                 Optional.of(cluster.at("/backup/offSite"))
                         .filter(copy -> copy.path("enabled").asBoolean(false)),
                 Optional.of(cluster.path("operation")).filter(JsonNode::isObject));
+    }
+
+    Availability withWarnings(List<String> more) {
+        return new Availability(
+                failuresTolerated,
+                level,
+                next,
+                Stream.concat(more.stream(), warnings.stream()).toList(),
+                offSite,
+                operation);
     }
 
     /** The lines below the tables. */

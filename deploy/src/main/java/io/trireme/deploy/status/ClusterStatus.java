@@ -254,4 +254,9 @@ public record ClusterStatus(
         }
         return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(root);
     }
+
+    /** Adds warnings that no server has reported. */
+    public ClusterStatus withWarnings(List<String> more) {
+        return new ClusterStatus(servers, leaders, availability.withWarnings(more));
+    }
 }

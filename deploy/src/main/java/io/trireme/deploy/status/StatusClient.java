@@ -14,6 +14,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -106,6 +108,13 @@ final class StatusClient implements AutoCloseable {
                 && (root instanceof ClosedChannelException
                         || String.valueOf(root.getMessage()).contains("refused"))) {
             return new RefusedException(failure);
+        }
+        if (root instanceof CertificateNotYetValidException
+                || root instanceof CertificateExpiredException) {
+            return new NoResponseException(
+                    "its certificate is not valid by this machine's clock (%s); compare the clocks, and run `trireme certificates status` there"
+                            .formatted(root.getMessage()),
+                    failure);
         }
         return new NoResponseException(
                 "no response: "

@@ -1,11 +1,10 @@
-package io.trireme.deploy.host.rotation;
+package io.trireme.deploy.pki;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.deploy.join.KubeconfigText;
-import io.trireme.deploy.pki.ClusterPki;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
-final class KubeconfigRenewalTest {
+final class AdminKubeconfigTest {
     @TempDir private Path directory;
 
     private ClusterPki.ClientFiles admin(String cluster) throws IOException {
@@ -41,7 +40,7 @@ final class KubeconfigRenewalTest {
                 admin.ca(), Files.readString(admin("b").ca()) + Files.readString(admin.ca()));
         Files.delete(admin.certificate());
 
-        assertTrue(KubeconfigRenewal.renew(file, admin("a")));
+        assertTrue(new AdminKubeconfig(file, admin("a")).renew());
 
         assertEquals(text(admin).replace("\n", "\r\n"), Files.readString(file));
     }
@@ -53,9 +52,20 @@ final class KubeconfigRenewalTest {
                 List.of(text(admin("b")), text(admin) + "client-key-data: AAAA\n", "")) {
             Path file = Files.writeString(directory.resolve("config"), other);
 
-            assertFalse(KubeconfigRenewal.renew(file, admin));
+            assertFalse(new AdminKubeconfig(file, admin).renew());
 
             assertEquals(other, Files.readString(file));
         }
+    }
+
+    @Test
+    void fileOfAnotherUserDoesNotGetTheAdministratorsKey() throws IOException {
+        var admin = admin("a");
+        String node =
+                text(ClusterPki.openOrCreate(directory.resolve("a"), Instant.now()).issueNode("n"));
+        Path file = Files.writeString(directory.resolve("config"), node);
+
+        assertFalse(new AdminKubeconfig(file, admin).renew());
+        assertEquals(node, Files.readString(file));
     }
 }
