@@ -187,7 +187,7 @@ record SystemInstallation(Path root, Layout layout, Commands commands) implement
     @Override
     public void install(Path file, Path build) throws IOException, InterruptedException {
         switch (layout) {
-            case DEB -> run("dpkg", "--install", file.toString());
+            case DEB -> installDeb(file);
             case RPM -> run("rpm", "--upgrade", "--oldpackage", "--replacepkgs", file.toString());
             case TARBALL -> installTarball(build);
             case LOCAL_CLUSTER, OTHER ->
@@ -196,6 +196,24 @@ record SystemInstallation(Path root, Layout layout, Commands commands) implement
         if (hasPackageManager()) {
             // postinst has removed the links and the units of the trial, and rpm does not sync.
             run("sync", "--file-system", home().toString());
+        }
+    }
+
+    /**
+     * dpkg clears a hold. A file records it, so that a repetition after a crash restores it too.
+     */
+    private void installDeb(Path file) throws IOException, InterruptedException {
+        Path held = file.resolveSibling("package-held");
+        if (run("dpkg", "--get-selections", "trireme").strip().endsWith("hold")) {
+            Durable.write(held, "");
+        }
+        try {
+            run("dpkg", "--install", file.toString());
+        } finally {
+            if (Files.exists(held)) {
+                run("sh", "-c", "echo trireme hold | dpkg --set-selections");
+                Files.delete(held);
+            }
         }
     }
 
