@@ -1,5 +1,7 @@
 package io.trireme.deploy.command;
 
+import com.google.common.base.Throwables;
+
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.operations.JsonClient;
 import io.trireme.deploy.upgrade.MachineFacts;
@@ -20,11 +22,14 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 
 /** Verifies a package, hands it to the servers, and starts the upgrade. */
 @Command(
@@ -110,16 +115,25 @@ final class UpgradeApplyCommand implements Callable<Integer> {
     private void upload(Path file, PackageInfo info, Map<String, JsonClient.Connector> servers)
             throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        for (var server : servers.entrySet()) {
-            out.println("Uploading %d MiB to %s.".formatted(info.bytes() >> 20, server.getKey()));
-            out.flush();
-            var _ =
-                    call(
-                            server,
-                            client -> {
-                                client.upload(file, info);
-                                return info;
-                            });
+        out.println(
+                "Uploading %d MiB to %s."
+                        .formatted(info.bytes() >> 20, String.join(", ", servers.keySet())));
+        out.flush();
+        Request<PackageInfo> upload =
+                client -> {
+                    client.upload(file, info);
+                    return info;
+                };
+        var uploads = new ArrayList<Callable<PackageInfo>>();
+        servers.entrySet().forEach(server -> uploads.add(() -> call(server, upload)));
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var result : threads.invokeAll(uploads)) {
+                result.get();
+            }
+        } catch (ExecutionException e) {
+            Throwables.throwIfInstanceOf(e.getCause(), IOException.class);
+            Throwables.throwIfUnchecked(e.getCause());
+            throw new IOException("the upload was interrupted", e);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.trireme.deploy.upgrade;
 
+import com.google.common.collect.Lists;
+
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.operations.ClusterState.Machine;
 import io.trireme.deploy.operations.Plan;
@@ -32,6 +34,9 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
     private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(30);
     private static final int NAMES_MAX = 10;
 
+    /** The number of machines that download from the servers at once. */
+    private static final int COPIES_MAX = 10;
+
     /**
      * @throws ConfigException if the package does not fit the cluster or a machine
      */
@@ -50,7 +55,7 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
                         "take a backup on " + first,
                         task(Place.SERVER, first, UpgradeTasks.BACKUP)
                                 .withTimeout(BACKUP_TIMEOUT)));
-        machines.forEach(machine -> steps.add(prepare(machine)));
+        Lists.partition(machines, COPIES_MAX).forEach(batch -> steps.addAll(prepare(batch)));
         List<Machine> servers = machines.stream().filter(Machine::server).toList();
         servers.forEach(one -> steps.addAll(server(one, one.equals(servers.getFirst()))));
         machines.stream().filter(Machine::node).forEach(one -> steps.addAll(agent(one)));
@@ -65,7 +70,7 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
         var steps = new ArrayList<Step>();
         var notes = new ArrayList<String>();
         for (Machine machine : select(List.of(worker), notes)) {
-            steps.add(prepare(machine));
+            steps.addAll(prepare(List.of(machine)));
             steps.addAll(agent(machine));
             steps.add(install(machine));
         }
@@ -160,19 +165,46 @@ record UpgradePlan(Upgrade upgrade, Map<String, MachineFacts> facts) {
                 : String.join(separator, items.subList(0, NAMES_MAX)) + " and " + more + " more";
     }
 
-    private Step prepare(Machine machine) {
-        var arguments =
-                Map.of(
-                        UpgradeTasks.SHA256, target().sha256(),
-                        UpgradeTasks.BYTES, Long.toString(target().bytes()),
-                        UpgradeTasks.FORMAT, target().format().name(),
-                        UpgradeTasks.ROLLBACK_SECONDS, Long.toString(upgrade.rollbackSeconds()));
-        return on(
-                        machine,
-                        "copy the package to %s, and verify it",
-                        Task.of(Place.HOST, machine.name(), UpgradeTasks.PREPARE, arguments)
-                                .withTimeout(TRANSFER_TIMEOUT))
-                .undoneBy(task(Place.HOST, machine.name(), UpgradeTasks.DISCARD));
+    /**
+     * Steps run one at a time, so all machines first start their copy, and then each is awaited.
+     */
+    private List<Step> prepare(List<Machine> machines) {
+        // The machines of a local cluster share one copy.
+        if (machines.size() == 1
+                || facts.values().stream()
+                        .anyMatch(one -> one.layout() == MachineFacts.Layout.LOCAL_CLUSTER)) {
+            return machines.stream().map(one -> discardable(copy(one))).toList();
+        }
+        var background = Map.of(UpgradeTasks.BACKGROUND, "true");
+        return Stream.concat(
+                        machines.stream()
+                                .map(
+                                        one ->
+                                                discardable(
+                                                        on(
+                                                                one,
+                                                                "start the download on %s",
+                                                                copyTask(one, background)))),
+                        machines.stream().map(this::copy))
+                .toList();
+    }
+
+    private Step copy(Machine machine) {
+        return on(machine, "copy the package to %s, and verify it", copyTask(machine, Map.of()));
+    }
+
+    private static Step discardable(Step step) {
+        return step.undoneBy(task(Place.HOST, step.task().machine(), UpgradeTasks.DISCARD));
+    }
+
+    private Task copyTask(Machine machine, Map<String, String> more) {
+        var arguments = new TreeMap<>(more);
+        arguments.put(UpgradeTasks.SHA256, target().sha256());
+        arguments.put(UpgradeTasks.BYTES, Long.toString(target().bytes()));
+        arguments.put(UpgradeTasks.FORMAT, target().format().name());
+        arguments.put(UpgradeTasks.ROLLBACK_SECONDS, Long.toString(upgrade.rollbackSeconds()));
+        return Task.of(Place.HOST, machine.name(), UpgradeTasks.PREPARE, arguments)
+                .withTimeout(TRANSFER_TIMEOUT);
     }
 
     /** The first server also leads, while the others could still outvote it. */

@@ -18,6 +18,9 @@ public final class UpgradeTasks {
     public static final String FORMAT = "format";
     public static final String ROLLBACK_SECONDS = "rollback-seconds";
 
+    /** If present, the task only starts the work. A runner of 0.3.0 ignores it, and does it all. */
+    public static final String BACKGROUND = "background";
+
     // In a server.
     static final String BACKUP = "upgrade-backup";
     static final String LEAD = "upgrade-lead";

@@ -74,13 +74,20 @@ final class UpgradePlanTest {
 
         assertEquals(
                 """
-                backup prepare prepare prepare prepare server lead check server check server check \
+                backup prepare& prepare& prepare& prepare& prepare prepare prepare prepare \
+                server lead check server check server check \
                 agent check agent check agent check agent check confirm confirm confirm \
                 install! install! install! install! raise-version!""",
                 plan(3).steps().stream()
                         .map(
                                 step ->
                                         step.task().action().replace("upgrade-", "")
+                                                + (step.task()
+                                                                .arguments()
+                                                                .containsKey(
+                                                                        UpgradeTasks.BACKGROUND)
+                                                        ? "&"
+                                                        : "")
                                                 + (step.irreversible() ? "!" : ""))
                         .collect(Collectors.joining(" ")));
     }

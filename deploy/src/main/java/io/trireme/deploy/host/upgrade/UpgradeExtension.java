@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 
 /** The upgrade's actions on a machine, and the rollback that needs no cluster. */
 public final class UpgradeExtension implements HostExtension {
@@ -37,6 +38,7 @@ public final class UpgradeExtension implements HostExtension {
     private final Host host;
     private final Finder installations;
     private final Watchdog watchdog;
+    private Optional<BackgroundCopy> copy = Optional.empty();
 
     /** The installation is found for each use, since an upgrade changes it. */
     interface Finder {
@@ -80,6 +82,23 @@ public final class UpgradeExtension implements HostExtension {
     }
 
     private void prepare(Attempt attempt) throws IOException, InterruptedException {
+        if (copy.filter(one -> one.serves(attempt)).isEmpty()) {
+            stopCopy();
+            copy = Optional.of(startCopy(attempt));
+        }
+        if (!attempt.claim().task().arguments().containsKey(UpgradeTasks.BACKGROUND)) {
+            copy.orElseThrow().await(attempt);
+        }
+    }
+
+    private void stopCopy() throws InterruptedException {
+        if (copy.isPresent()) {
+            copy.get().stop();
+            copy = Optional.empty();
+        }
+    }
+
+    private BackgroundCopy startCopy(Attempt attempt) throws IOException {
         String sha256 = attempt.argument(UpgradeTasks.SHA256);
         long bytes = Long.parseLong(attempt.argument(UpgradeTasks.BYTES));
         var format = PackageFormat.valueOf(attempt.argument(UpgradeTasks.FORMAT));
@@ -101,6 +120,14 @@ public final class UpgradeExtension implements HostExtension {
                                 switched,
                                 false,
                                 ""));
+        return BackgroundCopy.start(
+                trial.operation(), progress -> fetch(installation, trial, bytes, progress));
+    }
+
+    private void fetch(
+            Installation installation, Trial trial, long bytes, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        String sha256 = trial.sha256();
         Builds builds = installation.builds();
         boolean unpacked = Files.exists(builds.of(sha256));
         if (!unpacked) {
@@ -109,11 +136,12 @@ public final class UpgradeExtension implements HostExtension {
             requireSpace(bytes, builds.directory(), host.stateDirectory());
         }
         if (!unpacked || installation.hasPackageManager()) {
-            new PackageDownload(host.connector(), sha256, bytes).to(packageFile(trial), attempt);
+            new PackageDownload(host.connector(), sha256, bytes)
+                    .to(packageFile(trial), host.name(), progress);
             installation.requireInstallable(packageFile(trial));
         }
         if (!unpacked) {
-            builds.unpack(packageFile(trial), format, sha256);
+            builds.unpack(packageFile(trial), trial.format(), sha256);
         }
     }
 
@@ -130,7 +158,8 @@ public final class UpgradeExtension implements HostExtension {
         }
     }
 
-    private void discard() throws IOException {
+    private void discard() throws IOException, InterruptedException {
+        stopCopy();
         Optional<Trial> trial = Trial.find(trialFile());
         if (trial.isPresent()) {
             save(trial.get().withArmed(false));

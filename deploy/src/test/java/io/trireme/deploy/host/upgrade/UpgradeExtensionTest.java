@@ -1,5 +1,6 @@
 package io.trireme.deploy.host.upgrade;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -38,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -158,6 +160,42 @@ final class UpgradeExtensionTest {
         assertEquals("# mark\nserver of one\n", Files.readString(unit()));
         assertEquals(List.of("trireme", "trireme-one"), trees());
         assertFalse(superviseAfter(0));
+    }
+
+    private void startCopy() throws Exception {
+        arguments = new TreeMap<>(arguments);
+        arguments.put(UpgradeTasks.BACKGROUND, "true");
+        run(UpgradeTasks.PREPARE);
+        arguments.remove(UpgradeTasks.BACKGROUND);
+    }
+
+    @Test
+    void copyGoesOnBetweenTasks() throws Exception {
+        startCopy();
+
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> trees().stream().anyMatch(name -> name.startsWith("trireme-build.")));
+        run(UpgradeTasks.PREPARE, UpgradeTasks.SERVER);
+        assertEquals("two", launch("server"));
+    }
+
+    @Test
+    void failureInTheBackgroundFailsTheTaskThatWaits() throws Exception {
+        Files.delete(root.resolve("package.tar.gz"));
+        startCopy();
+
+        assertEquals(
+                "no server",
+                assertThrows(IOException.class, () -> run(UpgradeTasks.PREPARE)).getMessage());
+    }
+
+    @Test
+    void undoStopsTheCopy() throws Exception {
+        startCopy();
+
+        run(UpgradeTasks.DISCARD);
+
+        assertEquals(List.of("trireme", "trireme-one"), trees());
     }
 
     @Test
