@@ -3,6 +3,7 @@ package io.trireme.deploy.install;
 import io.trireme.client.ApiClientException;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.RunningBuild;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.JoinApi;
 import io.trireme.deploy.join.JoinApi.ServerSetup;
@@ -182,6 +183,7 @@ public final class Join {
                                         .validate());
             }
             Preflight checks = machine.check(server, agent(server));
+            RunningBuild.read().findJoinWarning(checked.build()).ifPresent(checks::warn);
             checks.checkSkew(sent, Instant.ofEpochMilli(checked.timeMillis()), received);
             if (spec.agent() && !checked.allowedDestination()) {
                 checks.warn(

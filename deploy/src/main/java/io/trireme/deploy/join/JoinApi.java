@@ -8,6 +8,7 @@ import io.trireme.deploy.settings.ConfiguredFiles;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -52,14 +53,17 @@ public final class JoinApi {
      * @param timeMillis the server's clock
      * @param allowedDestination whether the server may connect to the machine's kubelet
      * @param nodeExists whether a Node has the machine's name; older servers omit it
+     * @param build the id of the server's build; empty from an older server or a checkout
      */
-    public record Checked(long timeMillis, boolean allowedDestination, Boolean nodeExists) {
+    public record Checked(
+            long timeMillis, boolean allowedDestination, Boolean nodeExists, String build) {
         public Checked {
             nodeExists = Boolean.TRUE.equals(nodeExists);
+            build = Objects.requireNonNullElse(build, "");
         }
 
         public Checked(long timeMillis, boolean allowedDestination) {
-            this(timeMillis, allowedDestination, false);
+            this(timeMillis, allowedDestination, false, "");
         }
     }
 

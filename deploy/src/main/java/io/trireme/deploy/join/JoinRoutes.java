@@ -1,5 +1,6 @@
 package io.trireme.deploy.join;
 
+import io.trireme.deploy.config.RunningBuild;
 import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.api.GroupResource;
 import io.trireme.api.names.IpAddress;
@@ -114,7 +115,7 @@ public final class JoinRoutes {
         };
     }
 
-    private Checked check(Machine machine, User user) {
+    private Checked check(Machine machine, User user) throws IOException {
         IpAddress address =
                 IpAddress.findStrict(machine.address())
                         .orElseThrow(() -> badRequest("address is not an IP address"));
@@ -141,7 +142,7 @@ public final class JoinRoutes {
                 clock.millis(),
                 AllowedDestinations.of(config.outgoing().allowed())
                         .allows(InetAddress.ofLiteral(address.canonical())),
-                existing.isPresent());
+                existing.isPresent(), RunningBuild.read().running());
     }
 
     private ServerSetup setup(Machine machine, User user) throws IOException {

@@ -1,6 +1,5 @@
 package io.trireme.deploy.server;
 
-import io.trireme.deploy.certificates.KubeconfigWatch;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.User;
 import io.trireme.apiserver.registry.ResourceApi;
@@ -9,6 +8,8 @@ import io.trireme.deploy.addons.AddonRoutes;
 import io.trireme.deploy.addons.Addons;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.certificates.CertificateRotation;
+import io.trireme.deploy.certificates.KubeconfigWatch;
+import io.trireme.deploy.config.RunningBuild;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.operations.ObservedCluster;
@@ -90,12 +91,13 @@ final class OperationWiring {
                         parts.resources().reader(),
                         parts.admin()));
         observers.add(new KubeconfigWatch(parts.config(), runners, parts.clock()));
-routes.add(new OperationRoutes(operations)::before);
+        routes.add(new OperationRoutes(operations)::before);
         parts.monitor().extendDocuments(this::describe);
 
         routes.add(upgrades.routes(operations));
         observers.add(upgrades.observer(operations, cluster));
         parts.monitor().extendDocuments(upgrades::describe);
+        parts.monitor().extendDocuments(this::describeBuilds);
         parts.store().holdVersionWhile(() -> Upgrades.holdsVersion(findOperation()));
         addons = addAddons();
     }
@@ -137,6 +139,13 @@ routes.add(new OperationRoutes(operations)::before);
 
     CaRotation rotation() {
         return rotation;
+    }
+
+    private void describeBuilds(ObjectNode cluster) {
+        if (findOperation().filter(Operation::active).isEmpty()) {
+            RunningBuild.warnings(parts.monitor().builds())
+                    .forEach(cluster.withArrayProperty("warnings")::add);
+        }
     }
 
     private void describe(ObjectNode cluster) {

@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import io.trireme.apiserver.BodySink;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.RunningBuild;
 import io.trireme.deploy.config.SettingsReport;
 import io.trireme.store.Members.Member;
 import io.trireme.store.ratis.RatisStore;
@@ -133,6 +134,18 @@ public final class ClusterMonitor implements AutoCloseable {
                             .flatMap(details -> details.setup().settings()));
         }
         return reports;
+    }
+
+    /** The builds of the reachable members that report one, as of the last poll. */
+    public SortedMap<String, RunningBuild> builds() {
+        var builds = new TreeMap<String, RunningBuild>();
+        for (ServerView server : observer.view().servers()) {
+            server.details()
+                    .filter(_ -> server.isReachable())
+                    .flatMap(details -> details.setup().build())
+                    .ifPresent(build -> builds.put(server.name(), build));
+        }
+        return builds;
     }
 
     /** Like {@link #settings}, after a new poll. */

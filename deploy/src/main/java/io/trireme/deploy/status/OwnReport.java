@@ -1,8 +1,11 @@
 package io.trireme.deploy.status;
 
+import com.google.common.base.Suppliers;
+
 import io.trireme.deploy.archive.ArchiveStatus;
 import io.trireme.deploy.backup.ScheduledBackups;
 import io.trireme.deploy.certificates.CertificateRotation;
+import io.trireme.deploy.config.RunningBuild;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SettingsReport;
 import io.trireme.store.ClusterVersion;
@@ -10,6 +13,7 @@ import io.trireme.store.StoreStatus;
 import io.trireme.store.ratis.RatisStore;
 import io.trireme.store.ratis.metrics.DurationHistogram;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,6 +34,8 @@ public final class OwnReport {
     private final ScheduledBackups backups;
     private final Supplier<ArchiveStatus> archive;
     private final OwnHealth health;
+    private final Supplier<Optional<RunningBuild>> build =
+            Suppliers.memoizeWithExpiration(OwnReport::readBuild, Duration.ofSeconds(5));
     private volatile Supplier<String> notReady = () -> "the server is starting";
     private volatile Supplier<Optional<SettingsReport>> settings = Optional::empty;
 
@@ -114,7 +120,8 @@ public final class OwnReport {
                 new ServerReport.Setup(
                         config.scheduler().enabled(),
                         config.controllers().failover().fastGracePeriod().isPresent(),
-                        settings.get()),
+                        settings.get(),
+                        build.get()),
                 new ServerReport.Certificates(
                         certificates.findExpiry(), certificates.isRenewable()),
                 new ServerReport.Backups(
@@ -125,6 +132,15 @@ public final class OwnReport {
                 writes(),
                 Optional.of(health()),
                 store.lastRepair());
+    }
+
+    private static Optional<RunningBuild> readBuild() {
+        try {
+            return Optional.of(RunningBuild.read());
+        } catch (IOException _) {
+            // The package manager is replacing the files.
+            return Optional.empty();
+        }
     }
 
     HealthFindings health() {

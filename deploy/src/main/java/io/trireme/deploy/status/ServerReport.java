@@ -3,6 +3,7 @@ package io.trireme.deploy.status;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import io.trireme.deploy.archive.ArchiveStatus;
+import io.trireme.deploy.config.RunningBuild;
 import io.trireme.deploy.config.SettingsReport;
 
 import java.time.Duration;
@@ -58,13 +59,15 @@ record ServerReport(String name, int version, Raft raft, Optional<Details> detai
     /**
      * @param scheduler whether it runs the built-in scheduler
      * @param settings empty from an older server
+     * @param build empty from an older server
      */
     record Setup(
             boolean scheduler,
             boolean fastFailover,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SettingsReport> settings) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SettingsReport> settings,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RunningBuild> build) {
         Setup(boolean scheduler, boolean fastFailover) {
-            this(scheduler, fastFailover, Optional.empty());
+            this(scheduler, fastFailover, Optional.empty(), Optional.empty());
         }
     }
 

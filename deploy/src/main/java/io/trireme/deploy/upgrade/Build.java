@@ -1,12 +1,11 @@
 package io.trireme.deploy.upgrade;
 
 import io.trireme.api.TriremeRelease;
+import io.trireme.deploy.config.RunningBuild;
 import io.trireme.store.ClusterVersion;
 
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Pattern;
@@ -20,7 +19,7 @@ import java.util.regex.Pattern;
  */
 public record Build(
         String release, String id, String architecture, int oldestVersion, int newestVersion) {
-    static final String FILE = "build.properties";
+    static final String FILE = RunningBuild.FILE;
 
     private static final Pattern WORD = Pattern.compile("[\\w.+~-]{0,100}");
 
@@ -62,12 +61,6 @@ public record Build(
             throw new IllegalArgumentException(key);
         }
         return value;
-    }
-
-    /** The id of the build in a {@code lib} directory; empty if it has none. */
-    static String readId(Path lib) throws IOException {
-        Path file = lib.resolve(FILE);
-        return Files.exists(file) ? parse(Files.readString(file)).map(Build::id).orElse("") : "";
     }
 
     /** The content of the file. */

@@ -1,5 +1,7 @@
 package io.trireme.deploy.upgrade;
 
+import io.trireme.deploy.config.RunningBuild;
+
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -77,13 +79,11 @@ public record MachineFacts(
         }
         Path root = Path.of("/");
         Path home = Path.of(System.getProperty("trireme.home", "."));
-        // A package's runtime is beside its jars.
-        String running =
-                Build.readId(Path.of(System.getProperty("java.home")).resolveSibling("lib"));
+        var build = RunningBuild.read();
         return new MachineFacts(
                 Layout.of(root, home),
                 Build.ownArchitecture(),
-                running.equals(Build.readId(home.resolve("lib"))) ? running : "",
+                build.running().equals(build.installed()) ? build.running() : "",
                 Files.exists(root.resolve(OPT_OUT)) || isMasked(root.resolve(RUNNER_UNIT)),
                 round(Math.min(free, home.toFile().getUsableSpace())));
     }

@@ -1,0 +1,73 @@
+package io.trireme.deploy.config;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The ids of the build that a process runs, and of the one that is installed. Both are empty in a
+ * checkout. Servers exchange it as JSON.
+ */
+public record RunningBuild(String running, String installed) {
+    public static final String FILE = "build.properties";
+
+    public static RunningBuild read() throws IOException {
+        // A package's runtime is beside its jars.
+        return new RunningBuild(
+                readId(Path.of(System.getProperty("java.home")).resolveSibling("lib")),
+                readId(DefaultCluster.home().resolve("lib")));
+    }
+
+    private static String readId(Path lib) throws IOException {
+        var values = new Properties();
+        if (Files.exists(lib.resolve(FILE))) {
+            values.load(new StringReader(Files.readString(lib.resolve(FILE))));
+        }
+        return values.getProperty("id", "").strip();
+    }
+
+    /** The warnings for the servers of a cluster that is not being upgraded. */
+    public static List<String> warnings(SortedMap<String, RunningBuild> servers) {
+        var warnings = new ArrayList<String>();
+        var byBuild = new TreeMap<String, List<String>>();
+        servers.forEach(
+                (name, build) -> {
+                    if (!build.running.isEmpty()) {
+                        byBuild.computeIfAbsent(build.running, _ -> new ArrayList<>()).add(name);
+                        if (!build.installed.isEmpty() && !build.installed.equals(build.running)) {
+                            warnings.add(
+                                    "%s runs build %s, but %s is installed there; run `trireme restart`, or repeat an abandoned `trireme upgrade apply`"
+                                            .formatted(name, build.running, build.installed));
+                        }
+                    }
+                });
+        if (byBuild.size() > 1) {
+            String builds =
+                    byBuild.entrySet().stream()
+                            .map(one -> one.getKey() + " on " + String.join(", ", one.getValue()))
+                            .collect(Collectors.joining("; "));
+            warnings.add(
+                    "the servers run different builds (%s); run `trireme upgrade apply` with the newest package"
+                            .formatted(builds));
+        }
+        return warnings;
+    }
+
+    /** The warning for a machine that joins through a server with that build. */
+    public Optional<String> findJoinWarning(String server) {
+        if (running.isEmpty() || server.isEmpty() || running.equals(server)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "this machine has build %s, and the cluster's server runs %s; after the join, run `trireme upgrade apply` with the newer package on a server"
+                        .formatted(running, server));
+    }
+}

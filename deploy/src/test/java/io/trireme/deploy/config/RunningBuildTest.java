@@ -1,0 +1,46 @@
+package io.trireme.deploy.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+final class RunningBuildTest {
+    private static final RunningBuild NEW = new RunningBuild("new", "new");
+
+    private static List<String> warningsWith(RunningBuild third) {
+        return RunningBuild.warnings(new TreeMap<>(Map.of("a", NEW, "b", NEW, "c", third)));
+    }
+
+    @Test
+    void equalAndUnknownBuildsGiveNoWarning() {
+        assertEquals(List.of(), warningsWith(NEW));
+        assertEquals(List.of(), warningsWith(new RunningBuild("", "")));
+        assertEquals(Optional.empty(), NEW.findJoinWarning(""));
+        assertEquals(Optional.empty(), NEW.findJoinWarning("new"));
+    }
+
+    @Test
+    void serverWithThePreviousBuildIsNamed() {
+        var old = new RunningBuild("old", "old");
+
+        assertEquals(
+                List.of(
+                        "the servers run different builds (new on a, b; old on c); run `trireme upgrade apply` with the newest package"),
+                warningsWith(old));
+        assertTrue(old.findJoinWarning("new").orElseThrow().contains("has build old"));
+    }
+
+    @Test
+    void serverThatWasNotRestartedIsNamed() {
+        assertTrue(
+                warningsWith(new RunningBuild("new", "newer"))
+                        .getFirst()
+                        .startsWith("c runs build new, but newer is installed"));
+    }
+}
