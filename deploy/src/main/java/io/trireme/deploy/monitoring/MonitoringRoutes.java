@@ -84,6 +84,11 @@ public record MonitoringRoutes(
         return targets;
     }
 
+    /** The API addresses of all members. */
+    public List<HostPort> apis() {
+        return members.all().stream().flatMap(member -> findApi(member).stream()).toList();
+    }
+
     /** A server that has no Lease is expected beside its store member, at this server's port. */
     public Optional<HostPort> findApi(Members.Member member) {
         Optional<HostPort> advertised =

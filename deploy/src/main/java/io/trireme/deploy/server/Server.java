@@ -37,6 +37,7 @@ import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.encryption.SecretsRoutes;
 import io.trireme.deploy.history.HistoryRoutes;
 import io.trireme.deploy.images.ImageSourcesRoute;
+import io.trireme.deploy.join.ClusterInfoAddress;
 import io.trireme.deploy.join.JoinRoutes;
 import io.trireme.deploy.join.PeerMarker;
 import io.trireme.deploy.loopback.LoopbackTransport;
@@ -327,6 +328,8 @@ public final class Server implements AutoCloseable {
         monitor.start(api::failingChecks);
         virtualIp.holdWhile(api::ready, () -> store.health().shouldYield());
 
+        var clusterInfo =
+                new ClusterInfoAddress(config, resources.reader(), admin.join(), monitoring::apis);
         var leases = new ElectedLeases(resources.reader());
         parts.add(
                 new Succession(
@@ -359,6 +362,7 @@ public final class Server implements AutoCloseable {
                                 timeline::startRecordingAncestors,
                                 () -> operations.start(leadsLog),
                                 () -> operations.startAddons(leadsLog),
+                                () -> clusterInfo.start(leadsLog),
                                 // Last, so that it is the first to stop: others wait for its
                                 // leases.
                                 () ->

@@ -1,0 +1,81 @@
+package io.trireme.deploy;
+
+import static org.awaitility.Awaitility.await;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.trireme.client.ObjectKey;
+import io.trireme.client.PatchType;
+import io.trireme.deploy.cluster.LocalCluster;
+import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.join.JoinClient;
+import io.trireme.deploy.join.JoinObjects;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+
+/** The address in cluster-info, with one server in this process. */
+final class ClusterInfoAddressIT {
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+
+    @Test
+    void addressFollowsTheServerUnlessAnOperatorHasChangedIt(@TempDir Path directory)
+            throws Exception {
+        var cluster = LocalCluster.forThisProcess(directory, 1);
+        ServerConfig config = cluster.configuration("server-1");
+        try (var _ = open(config);
+                var admin = connect(config)) {
+            // As after a restore of an earlier release's data.
+            JoinObjects.ensure(admin.api(), new HostPort("lost.invalid", 6443), config.clientCa());
+            awaitAddress(admin, config.apiAdvertise().toString());
+        }
+
+        String moved = "localhost:" + config.apiBind().port();
+        try (var _ = open(cluster.configuration("server-1", "--api-advertise=" + moved));
+                var admin = connect(config)) {
+            awaitAddress(admin, moved);
+
+            String edited = kubeconfig(admin).replace(moved, "balancer.invalid:443");
+            var _ =
+                    admin.api()
+                            .resource(ConfigMap.class)
+                            .patch(
+                                    new ObjectKey("kube-public", "cluster-info"),
+                                    PatchType.MERGE,
+                                    Map.of("data", Map.of("kubeconfig", edited)));
+            await().during(Duration.ofSeconds(4))
+                    .atMost(LIMIT)
+                    .until(() -> kubeconfig(admin).equals(edited));
+        }
+    }
+
+    private static ControlPlane open(ServerConfig config) throws IOException {
+        return ControlPlane.open(config, InstantSource.system(), new SecureRandom());
+    }
+
+    private static JoinClient connect(ServerConfig config) throws IOException {
+        var admin = JoinClient.asAdmin(List.of(JoinClient.url(config.apiBind())), config.pkiDir());
+        await().atMost(LIMIT).ignoreExceptions().untilAsserted(admin::requireReady);
+        return admin;
+    }
+
+    private static void awaitAddress(JoinClient admin, String address) {
+        await().atMost(LIMIT).until(() -> kubeconfig(admin).contains("https://" + address));
+    }
+
+    private static String kubeconfig(JoinClient admin) throws InterruptedException {
+        return admin.api()
+                .resource(ConfigMap.class)
+                .require("kube-public", "cluster-info")
+                .getData()
+                .get("kubeconfig");
+    }
+}
