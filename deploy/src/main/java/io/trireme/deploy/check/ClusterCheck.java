@@ -1,6 +1,7 @@
 package io.trireme.deploy.check;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.trireme.client.ApiClient;
@@ -36,14 +37,30 @@ public final class ClusterCheck {
     private final String name;
     private final Timeouts timeouts;
     private final Consumer<String> progress;
+    private final boolean usesPeer;
 
     /**
      * @param timeout for the checks of one node
      */
     public ClusterCheck(Duration timeout, RandomGenerator random, Consumer<String> progress) {
-        this.name = "trireme-check-%08x".formatted(random.nextInt());
-        this.timeouts = new Timeouts(timeout);
+        this(
+                "trireme-check-%08x".formatted(random.nextInt()),
+                new Timeouts(timeout),
+                progress,
+                true);
+    }
+
+    private ClusterCheck(
+            String name, Timeouts timeouts, Consumer<String> progress, boolean usesPeer) {
+        this.name = name;
+        this.timeouts = timeouts;
         this.progress = progress;
+        this.usesPeer = usesPeer;
+    }
+
+    /** A check that starts no pods on nodes other than those that it checks. */
+    public ClusterCheck withoutPeer() {
+        return new ClusterCheck(name, timeouts, progress, false);
     }
 
     /**
@@ -60,10 +77,16 @@ public final class ClusterCheck {
                     api.resource(Node.class)
                             .list("", ListOptions.labels("!trireme.io/hollow"))
                             .items();
+            List<Lease> leases =
+                    usesPeer
+                            ? api.resource(Lease.class)
+                                    .list("kube-node-lease", ListOptions.labels(""))
+                                    .items()
+                            : List.of();
             return run(
                     api,
                     new NamespacePods(api, exec, name, timeouts),
-                    NodeSelection.of(real, names));
+                    NodeSelection.of(real, names, NodeSelection.byLastHeartbeat(leases)));
         } catch (ApiClientException | ApiUnreachableException e) {
             throw requestFailed(e);
         }

@@ -1,8 +1,11 @@
 package io.trireme.deploy.check;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.trireme.deploy.config.ConfigException;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,8 +17,9 @@ import java.util.Optional;
 record NodeSelection(List<Node> checked, Optional<Node> peer) {
     /**
      * @param names empty for all nodes
+     * @param peers the nodes that may be the peer, the preferred one first
      */
-    static NodeSelection of(List<Node> nodes, List<String> names) {
+    static NodeSelection of(List<Node> nodes, List<String> names, List<String> peers) {
         if (nodes.isEmpty()) {
             throw new ConfigException(
                     "the cluster has no node that runs containers; join one, or use `trireme up --runtime containerd`");
@@ -28,8 +32,23 @@ record NodeSelection(List<Node> checked, Optional<Node> peer) {
                 nodes.stream()
                         .filter(node -> checked.size() == 1 && !checked.contains(node))
                         .filter(node -> NodeConditions.findAbnormal(node).isEmpty())
-                        .findFirst();
+                        .filter(node -> peers.contains(node.getMetadata().getName()))
+                        .min(
+                                Comparator.comparingInt(
+                                        node -> peers.indexOf(node.getMetadata().getName())));
         return new NodeSelection(checked, peer);
+    }
+
+    /**
+     * The names of the nodes, the one with the latest heartbeat first. A lost node is still Ready
+     * for a while, and again after a restore. Revisions give the order without a clock.
+     */
+    static List<String> byLastHeartbeat(List<Lease> leases) {
+        return leases.stream()
+                .map(Lease::getMetadata)
+                .sorted(Comparator.comparingLong(one -> -Long.parseLong(one.getResourceVersion())))
+                .map(ObjectMeta::getName)
+                .toList();
     }
 
     private static Node require(List<Node> nodes, String name) {

@@ -145,7 +145,7 @@ public final class InitCommand implements Callable<Integer> {
                             kubeconfig,
                             join.server(),
                             join.worker(),
-                            run.checkNode(machine));
+                            run.checkFirstNode(machine));
                 });
     }
 }

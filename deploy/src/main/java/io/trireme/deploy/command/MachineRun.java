@@ -60,11 +60,19 @@ final class MachineRun {
     }
 
     Optional<CheckReport> checkNode(Machine machine) throws InterruptedException {
+        return new MachineCheck(machine, check()).afterInstall();
+    }
+
+    /** Any other Node is from a backup, and may show Ready although its machine is lost. */
+    Optional<CheckReport> checkFirstNode(Machine machine) throws InterruptedException {
+        return new MachineCheck(machine, check().withoutPeer()).afterInstall();
+    }
+
+    private ClusterCheck check() {
         // An operator who raises --timeout has a slow machine.
         Duration limit =
                 Collections.max(List.of(ClusterCheck.TIMEOUT_DEFAULT, timeout.dividedBy(5)));
-        var check = new ClusterCheck(limit, new SecureRandom(), this::say);
-        return new MachineCheck(machine, check).afterInstall();
+        return new ClusterCheck(limit, new SecureRandom(), this::say);
     }
 
     /** With {@code -o json}, the standard output is kept for the report. */

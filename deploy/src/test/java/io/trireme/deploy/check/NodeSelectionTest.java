@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.trireme.deploy.config.ConfigException;
 
 import org.junit.jupiter.api.Test;
@@ -20,19 +22,40 @@ final class NodeSelectionTest {
     void singleNodeGetsAHealthyPeer() {
         assertEquals(
                 new NodeSelection(List.of(nodes.getFirst()), Optional.of(nodes.getLast())),
-                NodeSelection.of(nodes, List.of("a", "a")));
+                NodeSelection.of(nodes, List.of("a", "a"), List.of("a", "b", "c")));
     }
 
     @Test
     void allNodesIncludeThoseThatAreDown() {
         assertEquals(
-                new NodeSelection(nodes, Optional.empty()), NodeSelection.of(nodes, List.of()));
+                new NodeSelection(nodes, Optional.empty()),
+                NodeSelection.of(nodes, List.of(), List.of("a", "c")));
     }
 
     @Test
     void nothingToCheckIsAnError() {
-        assertThrows(ConfigException.class, () -> NodeSelection.of(nodes, List.of("d")));
-        assertThrows(ConfigException.class, () -> NodeSelection.of(List.of(), List.of()));
+        assertThrows(ConfigException.class, () -> NodeSelection.of(nodes, List.of("d"), List.of()));
+        assertThrows(
+                ConfigException.class, () -> NodeSelection.of(List.of(), List.of(), List.of()));
+    }
+
+    @Test
+    void peerIsTheNodeWithTheLatestHeartbeat() {
+        var peers =
+                NodeSelection.byLastHeartbeat(List.of(lease("a", "900"), lease("c", "1000000950")));
+
+        assertEquals(
+                Optional.of(nodes.getLast()), NodeSelection.of(nodes, List.of("b"), peers).peer());
+        assertEquals(Optional.empty(), NodeSelection.of(nodes, List.of("b"), List.of()).peer());
+    }
+
+    private static Lease lease(String node, String revision) {
+        return new LeaseBuilder()
+                .withNewMetadata()
+                .withName(node)
+                .withResourceVersion(revision)
+                .endMetadata()
+                .build();
     }
 
     private static Node node(String name, String ready) {
