@@ -121,6 +121,27 @@ final class PackageScriptsTest {
     }
 
     @Test
+    void statusOfANewPackageNamesInitAndJoin(@TempDir Path empty) throws Exception {
+        installWithRealRuntime();
+
+        var ended =
+                run(
+                        "env",
+                        "-u",
+                        "SUDO_USER",
+                        "-u",
+                        "KUBECONFIG",
+                        "HOME=" + empty,
+                        "bash",
+                        home + "/bin/trireme",
+                        "status");
+
+        assertTrue(
+                ended.lines().getLast().contains("trireme init` or `sudo trireme join"),
+                ended::toString);
+    }
+
+    @Test
     void upgradeKeepsThePreviousBuildAndDeletesUnusedOnes() throws Exception {
         Path first = install("one");
         Path second = install("two");
@@ -160,18 +181,19 @@ final class PackageScriptsTest {
     }
 
     @Test
-void reinstallationOnAJoinedMachineSaysHowToStartIt() throws Exception {
-install("one");
-Files.createFile(Files.createDirectories(root.resolve("etc/trireme")).resolve("install.json"));
-assertEquals(List.of(), run("sh", "packaging/debian/postinst", "configure").lines());
-maintain("prerm", "remove");
+    void reinstallationOnAJoinedMachineSaysHowToStartIt() throws Exception {
+        install("one");
+        Files.createFile(
+                Files.createDirectories(root.resolve("etc/trireme")).resolve("install.json"));
+        assertEquals(List.of(), run("sh", "packaging/debian/postinst", "configure").lines());
+        maintain("prerm", "remove");
 
-var ended = run("sh", "packaging/debian/postinst", "configure");
+        var ended = run("sh", "packaging/debian/postinst", "configure");
 
-assertTrue(ended.lines().getLast().contains("repeat the 'trireme init'"), ended::toString);
-}
+        assertTrue(ended.lines().getLast().contains("repeat the 'trireme init'"), ended::toString);
+    }
 
-@Test
+    @Test
     void journalFormatIsChosenOnlyIfTheOutputIsTheJournal() throws Exception {
         install("one");
         String script = "JOURNAL_STREAM=$(stat -Lc %d:%i /proc/$$/fd/$1) bash \"$0\" server";

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
@@ -94,6 +95,10 @@ public final class YamlTrees {
      * @throws ApiStatusException 400, with a message that begins with {@code line N: }
      */
     public static List<ObjectNode> parseAll(String text, ObjIntConsumer<ObjectNode> lines) {
+        Optional<String> stray = StrayBlanks.find(text);
+        if (stray.isPresent()) {
+            throw Json.malformed(stray.get());
+        }
         YamlTrees trees = new YamlTrees(YamlTabs.toSpaces(text));
         trees.mappings = lines;
         var documents = new ArrayList<ObjectNode>();

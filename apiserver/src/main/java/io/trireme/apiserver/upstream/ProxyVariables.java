@@ -62,6 +62,12 @@ public final class ProxyVariables {
                 : Optional.of(proxies.computeIfAbsent(variable, this::parse));
     }
 
+    /** Whether an HTTPS request to this address goes to a proxy. */
+    public boolean proxiesHttps(String host, int port) {
+        return !value("HTTPS_PROXY").isEmpty()
+                && !isExempt(new Destination(host, port, Optional.empty()));
+    }
+
     private String value(String variable) {
         String upper = environment.getOrDefault(variable, "");
         return upper.isEmpty()

@@ -1,5 +1,6 @@
 package io.trireme.deploy.cluster;
 
+import io.trireme.deploy.config.DefaultCluster;
 import io.trireme.deploy.cluster.ClusterLayout.Member;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
@@ -110,11 +111,17 @@ public final class LocalCluster {
                                                 "no cluster in "
                                                         + place.folder()
                                                         + "; create one with: "
-                                                        + CommandHint.of("up", place.folder())));
+                                                        + CommandHint.of("up", place.folder()) + installationHint(place)));
         return new LocalCluster(place.folder(), place.launcher(), layout);
     }
 
-    /**
+    /** The user of a package who names no directory more likely wants a cluster of machines. */
+private static String installationHint(Place place) {
+return DefaultCluster.findPackageDirectory().isPresent() && place.folder().equals(DefaultCluster.directory())
+? "\nThis machine is not a server either. Set it up with `sudo trireme init` or `sudo trireme join`, or run this command on a server." : "";
+}
+
+/**
      * Finds the cluster of a folder, or makes its layout; then what of its files is missing.
      *
      * @throws ConfigException if a restore into the folder did not end

@@ -1,6 +1,5 @@
 package io.trireme.deploy.install;
 
-import io.trireme.deploy.pki.AdminKubeconfig;
 import com.sun.security.auth.module.UnixSystem;
 
 import io.fabric8.kubernetes.api.model.Node;
@@ -15,6 +14,7 @@ import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.join.ClusterTokens;
 import io.trireme.deploy.join.JoinClient;
 import io.trireme.deploy.join.KubeconfigText;
+import io.trireme.deploy.pki.AdminKubeconfig;
 import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.node.agent.AgentAccess;
 import io.trireme.node.agent.AgentConfig;
@@ -161,8 +161,9 @@ public final class Machine implements AutoCloseable {
         }
         if (server.isPresent() && !services.isRunning(Service.SERVER)) {
             files.findLinkProblem().ifPresent(checks::fail);
-checks.checkFiles(server.get());
+            checks.checkFiles(server.get());
             checks.checkPorts(server.get());
+            checks.checkProxy(server.get().apiForClients(), System.getenv());
             server.get().virtualIp().address().ifPresent(checks::checkVirtualIp);
             checks.checkFsync(server.get().dataDir());
         }
@@ -224,9 +225,7 @@ checks.checkFiles(server.get());
         waiter.watch(service);
     }
 
-    /**
-     * Waits until the server is ready, and writes or renews the administrator's kubeconfig.
-     */
+    /** Waits until the server is ready, and writes or renews the administrator's kubeconfig. */
     void awaitServer(ServerConfig server, JoinClient admin)
             throws IOException, InterruptedException {
         waiter.until("the server to be ready", admin::requireReady);
@@ -240,9 +239,14 @@ checks.checkFiles(server.get());
             }
         }
         var client = ClusterPki.admin(server.pkiDir());
-if (Files.exists(files.adminKubeconfig())) {
-if (!new AdminKubeconfig(files.adminKubeconfig(), client).renew()) { report("warning: " + files.adminKubeconfig() + " has other users or clusters, and is not renewed"); }
-} else {
+        if (Files.exists(files.adminKubeconfig())) {
+            if (!new AdminKubeconfig(files.adminKubeconfig(), client).renew()) {
+                report(
+                        "warning: "
+                                + files.adminKubeconfig()
+                                + " has other users or clusters, and is not renewed");
+            }
+        } else {
             var kubeconfig =
                     new KubeconfigText(
                             "https://" + server.apiForClients(), Files.readAllBytes(client.ca()));

@@ -1,5 +1,6 @@
 package io.trireme.deploy.install;
 
+import io.trireme.apiserver.upstream.ProxyVariables;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -140,6 +142,15 @@ final class Preflight {
             failures.add(message);
         } else if (skew.compareTo(SKEW_WARNING) > 0) {
             warn(message);
+        }
+    }
+
+    /** kubectl follows the proxy variables of the operator's shell. */
+    void checkProxy(HostPort api, Map<String, String> environment) {
+        if (new ProxyVariables(environment).proxiesHttps(api.host(), api.port())) {
+            warn(
+                    "HTTPS_PROXY is set, so kubectl will call the API through the proxy; add %s to NO_PROXY"
+                            .formatted(api.host()));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.trireme.deploy.join;
 
-import io.trireme.deploy.config.RunningBuild;
 import io.fabric8.kubernetes.api.model.Node;
 import io.trireme.api.GroupResource;
 import io.trireme.api.names.IpAddress;
@@ -21,6 +20,7 @@ import io.trireme.client.DeleteOptions;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ConfigKeys;
 import io.trireme.deploy.config.EncryptionSettings;
+import io.trireme.deploy.config.RunningBuild;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SettingsCopy;
 import io.trireme.deploy.join.JoinApi.Checked;
@@ -142,7 +142,8 @@ public final class JoinRoutes {
                 clock.millis(),
                 AllowedDestinations.of(config.outgoing().allowed())
                         .allows(InetAddress.ofLiteral(address.canonical())),
-                existing.isPresent(), RunningBuild.read().running());
+                existing.isPresent(),
+                RunningBuild.read().running());
     }
 
     private ServerSetup setup(Machine machine, User user) throws IOException {
@@ -152,7 +153,7 @@ public final class JoinRoutes {
         members.all().forEach(member -> peers.put(member.id(), member.address()));
         if (peers.containsKey(machine.name()) && !machine.resuming()) {
             throw conflict(
-                    "the cluster has a server %s; choose another name with --name, or run `trireme store member remove %s` if its data is lost"
+                    "the cluster has a server %s; choose another name with --name, or run `trireme store member remove %s` on another server if its data is lost"
                             .formatted(machine.name(), machine.name()));
         }
         var shared = new TreeMap<>(config.backups().clusterSettings());

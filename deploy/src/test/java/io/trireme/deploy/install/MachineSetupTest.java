@@ -265,4 +265,18 @@ final class MachineSetupTest {
         new NodePreflight(checks).checkPodNetwork(Set.of(AgentConfig.Part.NETWORK));
         assertTrue(warnings.getFirst().contains("allowed-destinations"));
     }
+
+    @Test
+    void proxyThatKubectlWouldUseIsAWarning() {
+        var warnings = new ArrayList<String>();
+        var checks = new Preflight(warnings::add);
+        var api = new HostPort("192.0.2.11", 6443);
+        checks.checkProxy(api, Map.of());
+        checks.checkProxy(api, Map.of("HTTPS_PROXY", "proxy:3128", "no_proxy", "192.0.2.0/24"));
+        assertEquals(List.of(), warnings);
+
+        checks.checkProxy(api, Map.of("https_proxy", "proxy:3128"));
+
+        assertTrue(warnings.getFirst().endsWith("add 192.0.2.11 to NO_PROXY"));
+    }
 }
