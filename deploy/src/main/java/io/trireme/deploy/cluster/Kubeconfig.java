@@ -12,11 +12,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
+import java.util.regex.Pattern;
 
 /** Writes a kubeconfig that holds its certificates, so that it can be moved and mailed. */
 final class Kubeconfig {
     /** Tells a kubeconfig of ours from one that people care for. */
     private static final String USER = "trireme-admin";
+
+    /** The beginning of a cluster or a user. A context has these keys with a name as the value. */
+    private static final Pattern ENTRY = Pattern.compile("(?m)\\b(cluster|user)\"?:\\h*($|[{#])");
 
     private Kubeconfig() {}
 
@@ -27,6 +31,14 @@ final class Kubeconfig {
      */
     static void write(Path file, HostPort server, ClientFiles client) throws IOException {
         requireOurs(file);
+        if (isShared(file)) {
+            if (Files.readString(file).contains(base64(client.certificate()))) {
+                return;
+            }
+            throw new ConfigException(
+                    file
+                            + " needs new credentials, but also has other users or clusters, which would be lost; choose another file with --kubeconfig");
+        }
         Files.createDirectories(file.getParent());
         String text =
                 """
@@ -81,9 +93,16 @@ final class Kubeconfig {
     static void deleteIfOf(Path file, Path ca) throws IOException {
         if (Files.exists(file)
                 && Files.exists(ca)
+                && !isShared(file)
                 && Files.readString(file).contains(": " + base64(ca) + "\n")) {
             Files.delete(file);
         }
+    }
+
+    /** Whether somebody has added or merged entries, whose keys may exist nowhere else. */
+    private static boolean isShared(Path file) throws IOException {
+        String text = Files.exists(file) ? Files.readString(file) : "";
+        return ENTRY.matcher(text).results().count() > 2;
     }
 
     private static String base64(Path file) throws IOException {

@@ -1,9 +1,9 @@
 package io.trireme.deploy.cluster;
 
-import io.trireme.deploy.config.DefaultCluster;
 import io.trireme.deploy.cluster.ClusterLayout.Member;
 import io.trireme.deploy.config.CommandHint;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.config.DefaultCluster;
 import io.trireme.deploy.config.HostPort;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.pki.ClusterPki;
@@ -111,17 +111,20 @@ public final class LocalCluster {
                                                 "no cluster in "
                                                         + place.folder()
                                                         + "; create one with: "
-                                                        + CommandHint.of("up", place.folder()) + installationHint(place)));
+                                                        + CommandHint.of("up", place.folder())
+                                                        + installationHint(place)));
         return new LocalCluster(place.folder(), place.launcher(), layout);
     }
 
     /** The user of a package who names no directory more likely wants a cluster of machines. */
-private static String installationHint(Place place) {
-return DefaultCluster.findPackageDirectory().isPresent() && place.folder().equals(DefaultCluster.directory())
-? "\nThis machine is not a server either. Set it up with `sudo trireme init` or `sudo trireme join`, or run this command on a server." : "";
-}
+    private static String installationHint(Place place) {
+        return DefaultCluster.findPackageDirectory().isPresent()
+                        && place.folder().equals(DefaultCluster.directory())
+                ? "\nThis machine is not a server either. Set it up with `sudo trireme init` or `sudo trireme join`, or run this command on a server."
+                : "";
+    }
 
-/**
+    /**
      * Finds the cluster of a folder, or makes its layout; then what of its files is missing.
      *
      * @throws ConfigException if a restore into the folder did not end
@@ -130,6 +133,9 @@ return DefaultCluster.findPackageDirectory().isPresent() && place.folder().equal
             Place place, Shape shape, InstantSource clock, RandomGenerator random)
             throws IOException {
         RestoredCluster.refuseUnfinished(place.folder());
+        if (ClusterLayout.find(place.folder()).isEmpty()) {
+            ClusterDeletion.recordEarlierFiles(place.folder());
+        }
         return prepare(place, shape, clock, random);
     }
 
@@ -346,10 +352,14 @@ return DefaultCluster.findPackageDirectory().isPresent() && place.folder().equal
         return channel;
     }
 
-    /** Removes the folder and the kubeconfig that leads to it; all processes must have ended. */
-    public void delete() throws IOException {
+    /**
+     * Removes the folder and the kubeconfig that leads to it; all processes must have ended.
+     *
+     * @return a sentence for each thing that stays
+     */
+    public List<String> delete() throws IOException {
         Kubeconfig.deleteIfOf(kubeconfig(), admin().ca());
-        PrivateFolder.delete(folder);
+        return new ClusterDeletion(this).run();
     }
 
     /** The address at which a server's API listens, in the network namespace of the servers. */

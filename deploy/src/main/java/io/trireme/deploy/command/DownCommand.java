@@ -12,6 +12,7 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.concurrent.Callable;
 
 /** Stops the local cluster, and removes it if asked to. */
@@ -27,7 +28,7 @@ public final class DownCommand implements Callable<Integer> {
     @Option(
             names = "--delete",
             description =
-                    "also delete the cluster's directory with all its data, and its kubeconfig")
+                    "also delete the cluster's directory with all its data, and its kubeconfig; files that were there before the cluster stay, and so does the key of backups elsewhere")
     private boolean delete;
 
     @Override
@@ -49,8 +50,11 @@ public final class DownCommand implements Callable<Integer> {
             // A server may have started another one before it stopped.
             cluster.processes().stopRunners();
             if (delete) {
-                cluster.delete();
-                line(cluster.folder() + " deleted");
+                cluster.delete().forEach(this::line);
+                line(
+                        (Files.exists(cluster.folder()) ? "the cluster in " : "")
+                                + cluster.folder()
+                                + " deleted");
             }
         }
         result.put("directory", place.folder().toString()).put("deleted", delete);

@@ -276,6 +276,11 @@ public final class CertificateAuthority {
                 return Issued.of(files.certificate(), Issued.Action.KEPT, old);
             }
             action = Issued.Action.RENEWED;
+            if (!CertificateCheck.isSignedBy(old, certificate)) {
+                // This CA cannot issue such a pair again.
+                files.keepCopy(".replaced-" + old.getSerialNumber().toString(16));
+                action = Issued.Action.REPLACED;
+            }
         }
         var pair = keys.get();
         var issued =
@@ -316,8 +321,11 @@ public final class CertificateAuthority {
 
     private boolean isUsable(X509Certificate issued, PrivateKey issuedKey, Instant now) {
         // Before the CA's own start, it is the clock that is wrong now.
-boolean fromTheFuture = now.isBefore(issued.getNotBefore().toInstant()) && !now.isBefore(certificate.getNotBefore().toInstant());
-return !fromTheFuture && CertificateCheck.isSignedBy(issued, certificate)
+        boolean fromTheFuture =
+                now.isBefore(issued.getNotBefore().toInstant())
+                        && !now.isBefore(certificate.getNotBefore().toInstant());
+        return !fromTheFuture
+                && CertificateCheck.isSignedBy(issued, certificate)
                 && PemFiles.belongTogether(issued, issuedKey)
                 && issued.getNotAfter().toInstant().isAfter(now.plus(RENEWAL_LEAD));
     }

@@ -37,6 +37,12 @@ public record CertificateFiles(Path certificate, Path key) {
         return certificate.resolveSibling(certificate.getFileName() + ".next");
     }
 
+    void keepCopy(String suffix) throws IOException {
+        for (Path file : List.of(key, certificate)) {
+            DurableFile.write(Path.of(file + suffix), Files.readAllBytes(file), true);
+        }
+    }
+
     /** Signs the chain that replaces the present one. */
     interface Signer {
         List<X509Certificate> sign() throws IOException;

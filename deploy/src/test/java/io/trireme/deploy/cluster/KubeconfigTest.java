@@ -67,4 +67,23 @@ final class KubeconfigTest {
         Kubeconfig.deleteIfOf(file, admin.ca());
         assertFalse(Files.exists(file));
     }
+
+    @Test
+    void addedUsersAreNeitherOverwrittenNorDeleted() throws IOException {
+        var server = new HostPort("127.0.0.1", 6443);
+        Kubeconfig.write(file, server, admin);
+        String merged =
+                Files.readString(file)
+                        .replace(
+                                "users:\n",
+                                "users:\n- name: production\n  user:\n    token: only-copy\n");
+        Files.writeString(file, merged);
+        var other = ClusterPki.openOrCreate(folder.resolve("other"), Instant.now()).issueAdmin();
+
+        Kubeconfig.write(file, server, admin);
+        assertThrows(ConfigException.class, () -> Kubeconfig.write(file, server, other));
+        Kubeconfig.deleteIfOf(file, admin.ca());
+
+        assertEquals(merged, Files.readString(file));
+    }
 }

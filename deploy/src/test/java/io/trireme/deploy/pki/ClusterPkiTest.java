@@ -290,4 +290,20 @@ final class ClusterPkiTest {
                         ConfigException.class, () -> pki.issueServer("s", List.of("192.0.2.1")));
         assertTrue(refusal.getMessage().contains("sa.key is missing while sa.pub exists"));
     }
+
+    @Test
+    void pairOfAnotherCaIsKeptWhenItIsReplaced() throws IOException {
+        var pki = open(NOW);
+        var foreign = pki.issueEtcdClient();
+        Files.copy(foreign.certificate(), folder.resolve("node-n.crt"));
+        Files.copy(foreign.key(), folder.resolve("node-n.key"));
+
+        pki.issueNode("n");
+
+        assertEquals(Issued.Action.REPLACED, pki.report().getLast().action());
+        try (var copies = Files.newDirectoryStream(folder, "node-n.key.replaced-*")) {
+            assertEquals(
+                    Files.readString(foreign.key()), Files.readString(copies.iterator().next()));
+        }
+    }
 }

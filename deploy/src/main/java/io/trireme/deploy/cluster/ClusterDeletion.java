@@ -1,0 +1,91 @@
+package io.trireme.deploy.cluster;
+
+import io.trireme.api.io.Durable;
+import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.pki.DurableFile;
+import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.deploy.pki.RecoveryKey;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The deletion of a local cluster's directory, which spares what is not the cluster's alone. */
+record ClusterDeletion(LocalCluster cluster) {
+    /** The names that were in the directory before the cluster, separated by slashes. */
+    private static final String EARLIER = ".earlier-files";
+
+    /** Call it before a new cluster writes its first file. */
+    static void recordEarlierFiles(Path directory) throws IOException {
+        PrivateFolder.make(directory);
+        if (Files.notExists(directory.resolve(EARLIER))) {
+            var names = new ArrayList<>(names(directory));
+            names.remove("lock");
+            Durable.write(directory.resolve(EARLIER), String.join("/", names));
+        }
+    }
+
+    /** Returns a sentence for each thing that stays. */
+    List<String> run() throws IOException {
+        Path directory = cluster.folder();
+        var notes = new ArrayList<String>();
+        keepRecoveryKey()
+                .ifPresent(
+                        copy ->
+                                notes.add(
+                                        "kept the key of the backups outside the directory in "
+                                                + copy));
+        Path record = directory.resolve(EARLIER);
+        List<String> earlier =
+                Files.exists(record) ? List.of(Files.readString(record).split("/")) : List.of();
+        List<String> kept = names(directory).stream().filter(earlier::contains).toList();
+        if (kept.isEmpty()) {
+            PrivateFolder.delete(directory);
+            return notes;
+        }
+        for (String name : names(directory)) {
+            if (!kept.contains(name) && !name.equals(EARLIER)) {
+                PrivateFolder.delete(directory.resolve(name));
+            }
+        }
+        Files.delete(record);
+        notes.add(
+                "kept what was in %s before the cluster: %s"
+                        .formatted(directory, String.join(", ", kept)));
+        return notes;
+    }
+
+    private Optional<Path> keepRecoveryKey() throws IOException {
+        Path key = RecoveryKey.file(cluster.pkiFolder());
+        if (Files.notExists(key)
+                || cluster.layout().servers().stream().noneMatch(this::mayHaveBackupsElsewhere)) {
+            return Optional.empty();
+        }
+        Path copy =
+                Path.of(
+                        "%s.recovery-%s.key"
+                                .formatted(cluster.folder(), cluster.layout().clusterId()));
+        DurableFile.write(copy, Files.readAllBytes(key), true);
+        return Optional.of(copy);
+    }
+
+    private boolean mayHaveBackupsElsewhere(ClusterLayout.Member server) {
+        try {
+            var backups = cluster.configuration(server.name()).backups();
+            return backups.archive().offSite().isPresent()
+                    || !backups.directory().startsWith(cluster.folder());
+        } catch (ConfigException _) {
+            // A cluster with a broken configuration can be deleted too.
+            return true;
+        }
+    }
+
+    private static List<String> names(Path directory) throws IOException {
+        try (var files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+}

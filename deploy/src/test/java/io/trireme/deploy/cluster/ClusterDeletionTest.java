@@ -1,0 +1,52 @@
+package io.trireme.deploy.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.deploy.pki.RecoveryKey;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+final class ClusterDeletionTest {
+    @TempDir private Path directory;
+
+    private List<Path> left() throws IOException {
+        try (var files = Files.list(directory)) {
+            return files.toList();
+        }
+    }
+
+    @Test
+    void filesFromBeforeTheClusterStay() throws IOException {
+        Path thesis = Files.writeString(directory.resolve("my thesis.tex"), "");
+        var _ = LocalCluster.forThisProcess(directory, 1);
+
+        List<String> notes = LocalCluster.forThisProcess(directory, 1).delete();
+
+        assertEquals(List.of(thesis), left());
+        assertTrue(notes.getFirst().endsWith(": my thesis.tex"), notes::toString);
+    }
+
+    @Test
+    void keyOfAnOffSiteArchiveStays() throws IOException {
+        var cluster = LocalCluster.forThisProcess(directory.resolve("c"), 1);
+        LocalSettings.change(
+                cluster,
+                Map.of("archive-url", directory.resolve("nas").toUri().toString()),
+                List.of());
+        String key = Files.readString(RecoveryKey.file(cluster.pkiFolder()));
+
+        List<String> notes = cluster.delete();
+
+        assertEquals(1, left().size());
+        assertEquals(key, Files.readString(left().getFirst()));
+        assertTrue(notes.getFirst().endsWith(left().getFirst().toString()), notes::toString);
+    }
+}
