@@ -113,6 +113,7 @@ etcd-bind: 127.0.0.1:2379
 # archive-max-bytes: 4GiB
 # archive-url: s3://backups/prod?region=eu-west-1&credentials=/etc/trireme/s3-credentials
 # archive-url-retention: 168h
+# archive-upload-interval: 1500ms
 # archive-rehearsal-interval: 24h
 
 # Static bearer tokens, one `token,user,uid,"group1,group2"` per line. Optional.

@@ -8,15 +8,13 @@ import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.loop.RetryLoop;
+import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.RecoveryKeys;
-import io.trireme.store.Bytes;
 import io.trireme.store.ClusterVersion;
-import io.trireme.store.Consistency;
-import io.trireme.store.RangeOutcome;
-import io.trireme.store.RangeRequest;
+import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
-import io.trireme.store.Transaction;
+import io.trireme.store.StoreException;
 import io.trireme.store.ratis.files.DataDisk;
 
 import java.io.IOException;
@@ -34,8 +32,6 @@ import java.util.function.Function;
 
 /** A server's archive and its threads. Nothing in it delays a write or fails the server. */
 public final class Archive implements AutoCloseable {
-    /** The revision of this key is the purge floor: no file may hold anything older. */
-    private static final Bytes PURGE = Bytes.utf8("/trireme/archive/purge");
 
     private static final Duration BRIEF = Duration.ofMillis(200);
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -49,6 +45,10 @@ public final class Archive implements AutoCloseable {
     private final Follower follower;
     private final RetryLoop following;
     private final RetryLoop maintenance;
+
+    /** The revision of this key is the purge floor: no file may hold anything older. */
+    private final StoreKey purge;
+
     private final Rehearsal rehearsal;
     private final Optional<Uploader> uploader;
 
@@ -63,6 +63,7 @@ public final class Archive implements AutoCloseable {
             FullBackups.FreeSpace free) {
         this.config = config;
         this.store = store;
+        this.purge = new StoreKey(store, "purge");
         this.encryption = encryption;
         this.files =
                 new LocalArchive(
@@ -100,6 +101,10 @@ public final class Archive implements AutoCloseable {
                                                         follower,
                                                         sealer,
                                                         this::purgeFloor,
+                                                        () ->
+                                                                ArchiveStatus.firstReason(
+                                                                        offReason(),
+                                                                        following.problem()),
                                                         clock),
                                                 rehearsals.apply("rehearsed-off-site")));
     }
@@ -144,14 +149,34 @@ public final class Archive implements AutoCloseable {
                         .orElse(0);
         return new ArchiveStatus(
                 offReason(),
-                following.problem().isEmpty() ? maintenance.problem() : following.problem(),
+                ArchiveStatus.firstReason(
+                        following.problem(), maintenance.problem(), sealer.problem()),
                 starts.stream().findFirst(),
                 catalog.sizeBytes(),
                 starts.stream().skip(1).max(Comparator.naturalOrder()),
                 rehearsal.findLast(),
                 rehearsal.problem(),
                 oldest,
-                uploader.map(Uploader::status));
+                uploader.map(Uploader::status),
+                sealer.findKey().map(RecoveryKey::id).orElse(""),
+                List.of());
+    }
+
+    /**
+     * Has the uploader seal its present keys, staged ones too, and waits until they are off site.
+     * Call it on any server, once all servers have the keys.
+     *
+     * @return why the keys are not off site; empty if they are, or if there is no off-site archive
+     */
+    public Optional<String> sealKeys(Duration limit) throws InterruptedException {
+        if (uploader.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return new SealRequest(store).submit(limit);
+        } catch (StoreException e) {
+            return Optional.of("the store did not take the request: " + e.getMessage());
+        }
     }
 
     long gaps() {
@@ -160,7 +185,7 @@ public final class Archive implements AutoCloseable {
 
     /** Has every server delete its history, and the uploader the off-site one. */
     Revision purge() {
-        return store.commitOverQuota(Transaction.put(PURGE, Bytes.EMPTY)).revision();
+        return purge.put("");
     }
 
     private Duration follow() throws IOException, InterruptedException {
@@ -210,11 +235,7 @@ public final class Archive implements AutoCloseable {
     }
 
     private Revision purgeFloor() {
-        var found =
-                (RangeOutcome.Found)
-                        store.range(RangeRequest.of(PURGE).with(Consistency.SERIALIZABLE));
-        Revision asked =
-                found.entries().isEmpty() ? Revision.ZERO : found.entries().getFirst().modified();
+        Revision asked = purge.find().map(KeyValue::modified).orElse(Revision.ZERO);
         return Collections.max(List.of(asked, encryption.plaintextEnd()));
     }
 

@@ -5,7 +5,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The state of a server's archive, as it reports it in JSON. Fields may be added, and never renamed
@@ -17,6 +22,8 @@ import java.util.Optional;
  * @param lastGap the end of the newest gap in it
  * @param purged it holds nothing from before this revision
  * @param offSite empty without {@code archive-url}
+ * @param recoveryKey the id of the key with which the server seals
+ * @param notices warnings of recent events, such as a fork or a step of the clock
  */
 public record ArchiveStatus(
         String off,
@@ -27,15 +34,24 @@ public record ArchiveStatus(
         Optional<Instant> rehearsed,
         String rehearsalProblem,
         long purged,
-        Optional<OffSite> offSite) {
+        Optional<OffSite> offSite,
+        String recoveryKey,
+        List<String> notices) {
     /** Twice the time after which an idle cluster uploads that nothing has changed. */
     private static final Duration OFF_SITE_AGE_MAX = Duration.ofMinutes(1);
 
     private static final Duration GAP_WARNING = Duration.ofDays(1);
 
+    /** An older server leaves the newer fields out. */
+    public ArchiveStatus {
+        recoveryKey = Objects.requireNonNullElse(recoveryKey, "");
+        notices = List.copyOf(Objects.requireNonNullElse(notices, List.of()));
+    }
+
     /**
      * @param uploader whether it is this server's turn to upload
      * @param newest the time up to which all changes are off site, if this server uploads
+     * @param intervalMillis the pause between uploads; empty from an older server
      */
     public record OffSite(
             boolean uploader,
@@ -44,11 +60,12 @@ public record ArchiveStatus(
             Optional<Instant> lastGap,
             Optional<Instant> rehearsed,
             String rehearsalProblem,
-            long purged) {}
+            long purged,
+            Optional<Long> intervalMillis) {}
 
     /** What an operator should act on. */
     public List<String> warnings(String server, Instant now) {
-        var warnings = new ArrayList<String>();
+        var warnings = new ArrayList<>(notices);
         warn(warnings, "the archive of " + server + " is failing: ", problem);
         warn(
                 warnings,
@@ -75,6 +92,9 @@ public record ArchiveStatus(
                                             time ->
                                                     own.problem.isEmpty()
                                                             && time.plus(OFF_SITE_AGE_MAX)
+                                                                    .plusMillis(
+                                                                            own.intervalMillis
+                                                                                    .orElse(0L))
                                                                     .isBefore(now))
                                     .ifPresent(
                                             time ->
@@ -92,6 +112,26 @@ public record ArchiveStatus(
                                                                     + "; see `trireme archive list`"));
                         });
         return warnings;
+    }
+
+    /** A warning if the servers seal with different recovery keys. */
+    public static Optional<String> findKeyMismatch(SortedMap<String, ArchiveStatus> servers) {
+        var keys = new TreeMap<String, String>();
+        servers.forEach((name, own) -> keys.put(name, own.recoveryKey));
+        keys.values().removeIf(String::isEmpty);
+        return keys.values().stream().distinct().count() < 2
+                ? Optional.empty()
+                : Optional.of(
+                        "the servers have different recovery keys (%s), and a restore may need each; keep them, and run `trireme secrets rotate-recovery-key`"
+                                .formatted(
+                                        keys.entrySet().stream()
+                                                .map(one -> one.getKey() + ": " + one.getValue())
+                                                .collect(Collectors.joining(", "))));
+    }
+
+    /** The first text that is not empty, if any. */
+    static String firstReason(String... reasons) {
+        return Stream.of(reasons).filter(text -> !text.isEmpty()).findFirst().orElse("");
     }
 
     private static void warn(List<String> warnings, String subject, String reason) {

@@ -82,6 +82,7 @@ final class Follower {
     private long keysCheckedNanos;
     private boolean keysChanged;
     private volatile boolean following;
+    private volatile boolean restartWanted;
 
     Follower(
             Store store,
@@ -102,6 +103,11 @@ final class Follower {
         return following;
     }
 
+    /** Has the follower start again from what the files hold, because one is missing or damaged. */
+    void restart() {
+        restartWanted = true;
+    }
+
     long gaps() {
         return gaps.get();
     }
@@ -112,6 +118,7 @@ final class Follower {
      * @param onFollowing runs once changes are being archived
      */
     void follow(Runnable onFollowing) throws IOException, InterruptedException {
+        restartWanted = false;
         ArchiveFile start = prepare();
         lock.lock();
         try {
@@ -133,7 +140,7 @@ final class Follower {
                 if (System.nanoTime() - checkedNanos > FLUSH.toNanos()) {
                     checkedNanos = System.nanoTime();
                     fulls.requireRoom(0);
-                    if (fulls.isOverLimit() || isPurgeDue()) {
+                    if (restartWanted || !files.isIntact() || fulls.isOverLimit() || isPurgeDue()) {
                         break;
                     }
                 }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /** The directory of a server's own archive. Thread-safe; the catalog is replaced whole. */
 final class LocalArchive {
@@ -210,6 +211,20 @@ final class LocalArchive {
                                     .findFirst()
                                     .orElse(segment);
             return new SegmentReader(path(present), segment);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Whether the newest file of each kind is still there. Someone may have deleted it for space.
+     */
+    boolean isIntact() {
+        lock.lock();
+        try {
+            return Stream.of(ArchiveFile.Kind.values())
+                    .flatMap(kind -> catalog.findNewest(kind).stream())
+                    .allMatch(file -> Files.exists(path(file)));
         } finally {
             lock.unlock();
         }

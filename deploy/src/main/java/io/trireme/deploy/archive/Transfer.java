@@ -149,6 +149,8 @@ final class Transfer {
         if (segment.kind() == ArchiveFile.Kind.CHANGES) {
             parts.follower().takeFull();
             parts.files().delete(List.of(segment));
+        } else {
+            parts.follower().restart();
         }
     }
 
@@ -228,6 +230,9 @@ final class Transfer {
     }
 
     private void copy(ArchiveFile own, ArchiveFile target, RecoveryKey key) throws IOException {
+        if (Files.notExists(parts.files().path(own))) {
+            parts.follower().restart();
+        }
         remote.upload(target, key, () -> Files.newInputStream(parts.files().path(own)));
     }
 }

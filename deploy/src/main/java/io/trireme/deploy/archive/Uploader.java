@@ -1,14 +1,16 @@
 package io.trireme.deploy.archive;
 
 import io.trireme.deploy.config.ArchiveSettings;
+import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.store.ClusterVersion;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
 import io.trireme.store.StoreException;
-import io.trireme.store.StoreStatus;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,24 +22,21 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
- * Copies the Raft leader's own archive off site. It has no queue: each step compares the two
- * catalogs, so an outage costs nothing, and is caught up as far as the own archive reaches back.
+ * The threads that copy a server's archive off site while it has the {@link UploadTurn}. An outage
+ * costs nothing, and is caught up as far as the server's own archive reaches back.
  */
 final class Uploader implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Uploader.class);
 
     private static final Duration POLL = Duration.ofMillis(250);
-
-    /** With the follower's delay and a request, this keeps the loss within 5 s. */
-    private static final Duration UPLOAD_INTERVAL = Duration.ofMillis(1500);
-
+    private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration LIST_INTERVAL = Duration.ofMinutes(10);
 
     /**
      * @param store the store without decryption
+     * @param pauseReason why the server's own archive takes no changes; empty if it does
      */
     record Parts(
             ServerConfig config,
@@ -46,47 +45,60 @@ final class Uploader implements AutoCloseable {
             Follower follower,
             Sealer sealer,
             Supplier<Revision> purgeFloor,
+            Supplier<String> pauseReason,
             InstantSource clock) {}
 
     private final Parts parts;
     private final ArchiveSettings settings;
     private final Rehearsal rehearsal;
-    private final RetryLoop changes;
+    private final UploadTurn turn;
+    private final SealRequest sealRequest;
+    private final RetryLoop changes =
+            new RetryLoop(
+                    "archive-upload",
+                    "off-site upload failed",
+                    Duration.ofSeconds(2),
+                    this::upload);
 
     /** Full backups, retention and rehearsals take long, and must not hold up the changes. */
-    private final RetryLoop maintenance;
+    private final RetryLoop maintenance =
+            new RetryLoop(
+                    "archive-upload-maintenance",
+                    "off-site maintenance failed",
+                    Duration.ofSeconds(10),
+                    this::maintain);
+
+    /** Works with the other servers, also while an upload hangs. */
+    private final RetryLoop coordination =
+            new RetryLoop(
+                    "archive-upload-turn",
+                    "cannot choose the archive's uploader",
+                    SECOND,
+                    this::coordinate);
 
     private final AtomicLong gaps = new AtomicLong();
+    private final Countdown uploadPause;
+    private final Countdown listing = new Countdown(LIST_INTERVAL);
+    private final Countdown expiry = new Countdown(LIST_INTERVAL);
     private volatile Optional<Transfer> transfer = Optional.empty();
-    private volatile Optional<Instant> newest = Optional.empty();
+
+    /** The newest off-site file that is known to restore. */
+    private volatile Optional<ArchiveFile> newest = Optional.empty();
+
     private volatile Optional<Instant> lastGap = Optional.empty();
     private volatile long purged;
-
-    // Of the changes' thread.
-    private Instant listed = Instant.MIN;
-
-    // Of the maintenance's thread.
-    private Instant expired = Instant.MIN;
 
     Uploader(Parts parts, Rehearsal rehearsal) {
         this.parts = parts;
         this.settings = parts.config.backups().archive();
         this.rehearsal = rehearsal;
-        this.changes =
-                new RetryLoop(
-                        "archive-upload",
-                        "off-site upload failed",
-                        Duration.ofSeconds(2),
-                        this::upload);
-        this.maintenance =
-                new RetryLoop(
-                        "archive-upload-maintenance",
-                        "off-site maintenance failed",
-                        Duration.ofSeconds(10),
-                        this::maintain);
+        this.turn = new UploadTurn(parts.store, this::isAble);
+        this.sealRequest = new SealRequest(parts.store);
+        this.uploadPause = new Countdown(settings.uploadInterval());
     }
 
     void start() {
+        coordination.start();
         changes.start();
         maintenance.start();
     }
@@ -95,50 +107,70 @@ final class Uploader implements AutoCloseable {
         return gaps.get();
     }
 
-    ArchiveStatus.OffSite status() {
-        boolean leads = leads();
-        return new ArchiveStatus.OffSite(
-                leads,
-                leads ? newest : Optional.empty(),
-                leads
-                        ? Stream.of(changes.problem(), maintenance.problem())
-                                .filter(text -> !text.isEmpty())
-                                .findFirst()
-                                .orElse("")
-                        : "",
-                lastGap,
-                rehearsal.findLast(),
-                leads ? rehearsal.problem() : "",
-                purged);
+    private ArchiveUrl url() {
+        return settings.offSite().orElseThrow();
     }
 
-    private boolean leads() {
-        return parts.store.status().role() == StoreStatus.Role.LEADER;
+    ArchiveStatus.OffSite status() {
+        boolean mine = turn.isMine();
+        return new ArchiveStatus.OffSite(
+                mine,
+                newest.filter(_ -> mine).map(ArchiveFile::time),
+                mine ? problem() : "",
+                lastGap,
+                rehearsal.findLast(),
+                mine ? rehearsal.problem() : "",
+                purged,
+                Optional.of(settings.uploadInterval().toMillis()));
+    }
+
+    private String problem() {
+        return ArchiveStatus.firstReason(changes.problem(), maintenance.problem());
+    }
+
+    private Duration coordinate() {
+        if (parts.store.clusterVersion().isAtLeast(ClusterVersion.ARCHIVE)) {
+            String reason = ArchiveStatus.firstReason(parts.pauseReason.get(), problem());
+            turn.reconcile(!reason.isEmpty());
+            if (turn.isMine()) {
+                sealRequest.respond(newest.map(ArchiveFile::last).orElse(0L), reason);
+            }
+        }
+        return SECOND;
+    }
+
+    private boolean isAble() {
+        try (var storage = Storage.open(url().resolve("trireme-probe"))) {
+            var _ = parts.sealer.requireKey();
+            storage.list("", (_, _) -> false);
+            return parts.follower.isFollowing();
+        } catch (IOException | ConfigException e) {
+            log.atDebug().setCause(e).log("cannot upload in place of the Raft leader");
+            return false;
+        }
     }
 
     private Duration upload() throws IOException, InterruptedException {
-        if (!leads()) {
+        if (!turn.isMine()) {
             release();
             return POLL;
         }
-        if (!parts.follower.isFollowing() || (transfer.isEmpty() && !claim())) {
+        if (!parts.follower.isFollowing()
+                || (!uploadPause.isOver() && !sealRequest.isOpen())
+                || (transfer.isEmpty() && !claim())) {
             return POLL;
         }
-        OffSite remote = transfer.orElseThrow().remote();
-        Instant now = parts.clock.instant();
-        // After a failure the files may be others than this server remembers.
-        Instant lastListed = listed;
-        listed = Instant.MIN;
+        Transfer held = transfer.orElseThrow();
         try {
-            if (now.isAfter(lastListed.plus(LIST_INTERVAL))) {
-                remote.list();
-                lastListed = now;
+            if (listing.isOver()) {
+                held.remote().list();
+                listing.restart();
             }
-            Duration pause = uploadNext(transfer.orElseThrow());
-            listed = lastListed;
-            return pause;
-        } catch (StoreException.Unavailable e) {
-            if (!remote.isHeld()) {
+            return sendNext(held);
+        } catch (IOException | RuntimeException e) {
+            // After a failure the files may be others than this server remembers.
+            listing.finish();
+            if (e instanceof StoreException.Unavailable && !held.remote().isHeld()) {
                 release();
             }
             throw e;
@@ -146,51 +178,53 @@ final class Uploader implements AutoCloseable {
     }
 
     private boolean claim() throws IOException {
-
-        // A URL that cannot be opened must not cost a write at each attempt.
-        Storage.open(settings.offSite().orElseThrow()).close();
+        // A missing key, or a URL that cannot be opened, must not cost a write at each attempt.
+        var _ = parts.sealer.requireKey();
+        Storage.open(url()).close();
         Optional<UploaderClaim> claim =
                 UploaderClaim.take(parts.store, parts.config, parts.clock.instant());
         if (claim.isPresent()) {
-            transfer =
-                    Optional.of(
-                            new Transfer(
-                                    parts,
-                                    new OffSite(
-                                            parts.store,
-                                            claim.get(),
-                                            settings.offSite().orElseThrow())));
-            listed = Instant.MIN;
-            log.atInfo()
-                    .addKeyValue("url", transfer.orElseThrow().remote().source().url())
-                    .log("uploading the archive");
+            var remote = new OffSite(parts.store, claim.get(), url());
+            transfer = Optional.of(new Transfer(parts, remote));
+            listing.finish();
+            log.atInfo().addKeyValue("url", remote.source().url()).log("uploading the archive");
         }
         return claim.isPresent();
     }
 
     private void release() {
-        transfer.ifPresent(held -> held.remote().close());
+        Optional<Transfer> held = transfer;
         transfer = Optional.empty();
         newest = Optional.empty();
+        held.ifPresent(one -> one.remote().close());
     }
 
-    private Duration uploadNext(Transfer held) throws IOException, InterruptedException {
+    private Duration sendNext(Transfer held) throws IOException, InterruptedException {
+        // While a new recovery key waits for its full backup, the old key's last file stays the
+        // newest.
+        newest =
+                held.findRestorableEnd()
+                        .or(
+                                () ->
+                                        newest.filter(
+                                                file ->
+                                                        file.last()
+                                                                <= held.remote()
+                                                                        .catalog()
+                                                                        .lastRevision()));
         Transfer.Outcome outcome = held.sendNext();
-        newest = held.findRestorableEnd().map(ArchiveFile::time).or(() -> newest);
-        return switch (outcome) {
-            case IDLE -> POLL;
-            case CAUGHT_UP -> UPLOAD_INTERVAL;
-            case MORE -> Duration.ZERO;
-            case GAP -> {
-                ArchiveFile full = held.remote().catalog().findEnd().orElseThrow();
-                gaps.incrementAndGet();
-                lastGap = Optional.of(full.time());
-                log.atWarn()
-                        .addKeyValue("until", full.last())
-                        .log("off-site archive missed changes; a full backup starts a new chain");
-                yield Duration.ZERO;
-            }
-        };
+        newest = held.findRestorableEnd().or(() -> newest);
+        if (outcome == Transfer.Outcome.CAUGHT_UP) {
+            uploadPause.restart();
+        } else if (outcome == Transfer.Outcome.GAP) {
+            ArchiveFile full = held.remote().catalog().findEnd().orElseThrow();
+            gaps.incrementAndGet();
+            lastGap = Optional.of(full.time());
+            log.atWarn()
+                    .addKeyValue("until", full.last())
+                    .log("off-site archive missed changes; a full backup starts a new chain");
+        }
+        return outcome == Transfer.Outcome.IDLE ? POLL : Duration.ZERO;
     }
 
     private Duration maintain() throws IOException, InterruptedException {
@@ -198,7 +232,7 @@ final class Uploader implements AutoCloseable {
         if (held.isPresent() && changes.problem().isEmpty()) {
             maintain(held.get());
         }
-        return Duration.ofSeconds(1);
+        return SECOND;
     }
 
     private void maintain(Transfer held) throws IOException, InterruptedException {
@@ -209,10 +243,9 @@ final class Uploader implements AutoCloseable {
         if (end.isEmpty()) {
             return;
         }
-        Instant now = parts.clock.instant();
-        if (sent || floor > purged || now.isAfter(expired.plus(LIST_INTERVAL))) {
-            held.remote().expire(now.minus(settings.offSiteRetention()), floor);
-            expired = now;
+        if (sent || floor > purged || expiry.isOver()) {
+            held.remote().expire(parts.clock.instant().minus(settings.offSiteRetention()), floor);
+            expiry.restart();
             purged = floor;
         }
         if (rehearsal.isDue()
@@ -223,6 +256,7 @@ final class Uploader implements AutoCloseable {
 
     @Override
     public void close() {
+        coordination.close();
         maintenance.close();
         changes.close();
         release();

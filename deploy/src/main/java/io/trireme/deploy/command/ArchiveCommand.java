@@ -100,6 +100,7 @@ public final class ArchiveCommand implements Runnable {
                         }
                         warnings.addAll(own.warnings(name, now));
                     });
+            ArchiveStatus.findKeyMismatch(servers).ifPresent(warnings::add);
             warnings.forEach(warning -> notes.add("warning: " + warning));
             print(
                     output,

@@ -8,6 +8,7 @@ import java.util.Optional;
  *
  * @param retention how far back a server's own archive reaches; zero if the archive is off
  * @param sizeBytesMax the limit of a server's own archive
+ * @param uploadInterval the pause between uploads; the default keeps the loss within 5 s
  * @param rehearsalInterval zero if rehearsals are off
  */
 public record ArchiveSettings(
@@ -15,9 +16,16 @@ public record ArchiveSettings(
         long sizeBytesMax,
         Optional<ArchiveUrl> offSite,
         Duration offSiteRetention,
+        Duration uploadInterval,
         Duration rehearsalInterval) {
     static final ArchiveSettings OFF =
-            new ArchiveSettings(Duration.ZERO, 0, Optional.empty(), Duration.ZERO, Duration.ZERO);
+            new ArchiveSettings(
+                    Duration.ZERO,
+                    0,
+                    Optional.empty(),
+                    Duration.ZERO,
+                    Duration.ZERO,
+                    Duration.ZERO);
 
     private static final Duration MIN = Duration.ofSeconds(1);
     private static final Duration MAX = Duration.ofDays(3650);
@@ -31,6 +39,11 @@ public record ArchiveSettings(
                                 .filter(url -> !url.isBlank())
                                 .map(ArchiveUrl::ofSetting),
                         settings.duration("archive-url-retention", Duration.ofDays(7), MIN, MAX),
+                        settings.duration(
+                                "archive-upload-interval",
+                                Duration.ofMillis(1500),
+                                Duration.ofMillis(250),
+                                Duration.ofMinutes(2)),
                         durationOrOff(settings, "archive-rehearsal-interval"));
         return loaded.isOn() ? loaded : loaded.off();
     }

@@ -95,6 +95,7 @@ public final class ConfigKeys {
                 quota-backend-bytes auto-compaction-mode auto-compaction-retention upgrade-finish-after
                 backup-interval backup-retention
                 archive-retention archive-max-bytes archive-url archive-url-retention archive-rehearsal-interval
+                archive-upload-interval
                 max-request-bytes max-txn-ops watch-progress-notify-interval
                 authentication-token-webhook-version authentication-token-webhook-cache-ttl
                 api-audiences service-account-jwks-uri service-account-extend-token-expiration

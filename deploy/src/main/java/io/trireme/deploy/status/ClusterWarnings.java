@@ -1,5 +1,6 @@
 package io.trireme.deploy.status;
 
+import io.trireme.deploy.archive.ArchiveStatus;
 import io.trireme.deploy.pki.CertificateAuthority;
 import io.trireme.store.StoreSpace;
 
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /** Conditions that do no harm yet, and will unless an operator acts. Pure. */
 final class ClusterWarnings {
@@ -19,6 +21,7 @@ final class ClusterWarnings {
         var warnings = new ArrayList<String>();
         boolean known = false;
         boolean scheduled = false;
+        var archives = new TreeMap<String, ArchiveStatus>();
         for (ServerView server : view.servers()) {
             if (server.details().isPresent()) {
                 var details = server.details().get();
@@ -40,6 +43,9 @@ final class ClusterWarnings {
                                 archive ->
                                         warnings.addAll(
                                                 archive.warnings(server.name(), view.time())));
+                details.backups()
+                        .archive()
+                        .ifPresent(archive -> archives.put(server.name(), archive));
                 details.lastRepair()
                         .filter(start -> start.plus(REPAIR_WARNING).isAfter(view.time()))
                         .ifPresent(
@@ -48,6 +54,7 @@ final class ClusterWarnings {
                 scheduled |= details.backups().scheduled();
             }
         }
+        ArchiveStatus.findKeyMismatch(archives).ifPresent(warnings::add);
         if (known && !scheduled) {
             warnings.add("no server takes scheduled backups; set backup-interval and backup-dir");
         }

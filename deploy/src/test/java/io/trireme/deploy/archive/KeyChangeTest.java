@@ -17,6 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Keys change while the archive runs, and each moment still restores. */
 final class KeyChangeTest {
@@ -83,5 +87,26 @@ final class KeyChangeTest {
                                 DamagedFileException.class,
                                 () -> site.replay(fixture, TestSite.LATEST, next))
                         .getMessage());
+    }
+
+    @Test
+    void serversWithDifferentRecoveryKeysAreAWarning() throws IOException, InterruptedException {
+        try (var a = new TestArchive(site.root().resolve("a")).start();
+                var b = new TestArchive(site.root().resolve("b")).start()) {
+            Supplier<Optional<String>> warning =
+                    () ->
+                            ArchiveStatus.findKeyMismatch(
+                                    new TreeMap<>(
+                                            Map.of(
+                                                    "a",
+                                                    a.archive.status(),
+                                                    "b",
+                                                    b.archive.status())));
+            assertEquals(Optional.empty(), warning.get());
+
+            RecoveryKey.generate().write(b.recoveryKey());
+
+            TestArchive.await(() -> warning.get().orElse("").contains("b: " + b.key().id()));
+        }
     }
 }

@@ -61,7 +61,11 @@ final class OffSiteTest {
         return new TestArchive(
                         root.resolve(name),
                         store,
-                        Stream.concat(Stream.of("--archive-url=" + offSite), Stream.of(settings))
+                        Stream.concat(
+                                        Stream.of(
+                                                "--archive-url=" + offSite,
+                                                "--archive-upload-interval=250ms"),
+                                        Stream.of(settings))
                                 .toArray(String[]::new))
                 .start();
     }

@@ -39,7 +39,7 @@ final class TestArchive implements AutoCloseable {
     Archive archive;
 
     interface Check {
-        boolean holds() throws IOException;
+        boolean holds() throws IOException, InterruptedException;
     }
 
     TestArchive(Path directory, String... settings) throws IOException {

@@ -34,7 +34,9 @@ record TestSite(Path root) {
                 root.resolve(name),
                 store,
                 Stream.concat(
-                                Stream.of("--archive-url=" + Files.createDirectories(directory())),
+                                Stream.of(
+                                        "--archive-url=" + Files.createDirectories(directory()),
+                                        "--archive-upload-interval=250ms"),
                                 Stream.of(settings))
                         .toArray(String[]::new));
     }

@@ -27,7 +27,8 @@ final class ArchivePurgeTest {
                         Optional.empty(),
                         Optional.empty(),
                         "",
-                        purgedOffSite);
+                        purgedOffSite,
+                        Optional.empty());
         return new ArchiveStatus(
                 off,
                 "",
@@ -37,7 +38,9 @@ final class ArchivePurgeTest {
                 Optional.empty(),
                 "",
                 purged,
-                Optional.of(offSite));
+                Optional.of(offSite),
+                "",
+                List.of());
     }
 
     @Test

@@ -461,7 +461,8 @@ final class ClusterDocumentsTest {
                         Optional.empty(),
                         Optional.empty(),
                         "",
-                        0);
+                        0,
+                        Optional.empty());
         var archive =
                 new ArchiveStatus(
                         "",
@@ -472,7 +473,9 @@ final class ClusterDocumentsTest {
                         Optional.empty(),
                         "",
                         0,
-                        Optional.of(offSite));
+                        Optional.of(offSite),
+                        "",
+                        List.of());
         cluster.server("s1").backups =
                 new Backups(true, false, Optional.empty(), Optional.of(archive));
 

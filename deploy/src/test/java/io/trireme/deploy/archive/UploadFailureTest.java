@@ -1,0 +1,112 @@
+package io.trireme.deploy.archive;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.trireme.store.Store;
+import io.trireme.store.StoreStatus;
+import io.trireme.store.memory.ForwardingStore;
+import io.trireme.store.memory.InMemoryStore;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Uploads resume without an operator. */
+final class UploadFailureTest {
+    private final TestSite site;
+
+    UploadFailureTest(@TempDir Path root) {
+        site = new TestSite(root);
+    }
+
+    private static Store member(Store store, String name, AtomicReference<String> leader) {
+        return new ForwardingStore(store) {
+            @Override
+            public StoreStatus status() {
+                StoreStatus real = super.status();
+                return new StoreStatus(
+                        name,
+                        name.equals(leader.get())
+                                ? StoreStatus.Role.LEADER
+                                : StoreStatus.Role.FOLLOWER,
+                        real.term(),
+                        Optional.of(leader.get()),
+                        real.lastContact(),
+                        real.appliedIndex(),
+                        real.lag(),
+                        real.revision(),
+                        real.compactionFloor(),
+                        real.sizeBytes(),
+                        real.fault(),
+                        real.peers());
+            }
+        };
+    }
+
+    private static boolean uploads(TestArchive server) {
+        return server.archive.status().offSite().orElseThrow().uploader();
+    }
+
+    @Test
+    void followerUploadsWhileTheLeadersDiskIsShortAndUntilTheLeaderChanges()
+            throws IOException, InterruptedException {
+        var store = new InMemoryStore();
+        var leader = new AtomicReference<>("a");
+        try (var a = site.server("a", member(store, "a", leader)).start();
+                var b = site.server("b", member(store, "b", leader)).start()) {
+            TestSite.upload(a, "by the leader");
+
+            a.freeBytes = 1 << 20;
+            TestArchive.await(() -> uploads(b) && !uploads(a));
+            a.put("/k", "by the substitute");
+
+            assertEquals(Optional.empty(), a.archive.sealKeys(Duration.ofMinutes(1)));
+            assertEquals("by the substitute", site.restore(TestSite.LATEST, a.key()));
+
+            try (var c = site.server("c", member(store, "c", leader)).start()) {
+                TestSite.upload(b, "before the election");
+                leader.set("c");
+                TestArchive.await(() -> uploads(c) && !uploads(b));
+                TestSite.upload(c, "by the next leader");
+                assertEquals("by the next leader", site.restore(TestSite.LATEST, a.key()));
+                assertEquals(1, site.stretches().size());
+            }
+        }
+    }
+
+    @Test
+    void ownFilesThatWereDeletedAreReplaced() throws IOException, InterruptedException {
+        try (var server = site.server("a", new InMemoryStore()).start()) {
+            TestSite.upload(server, "before");
+
+            for (Path file : TestArchive.files(server.directory(), "")) {
+                Files.deleteIfExists(file);
+            }
+            TestArchive.await(() -> !TestArchive.files(server.directory(), "full-").isEmpty());
+            TestSite.upload(server, "after");
+
+            assertEquals("after", site.restore(TestSite.LATEST, server.key()));
+        }
+    }
+
+    @Test
+    void requestToSealGetsTheReasonOfAnOutage() throws IOException, InterruptedException {
+        try (var server = site.server("a", new InMemoryStore()).start()) {
+            TestSite.upload(server, "before");
+            Files.move(site.directory(), site.root().resolve("away"));
+
+            TestArchive.await(
+                    () ->
+                            server.archive
+                                    .sealKeys(Duration.ofMillis(1200))
+                                    .orElseThrow()
+                                    .contains("there is no directory"));
+        }
+    }
+}
