@@ -10,6 +10,7 @@ import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.deploy.timeline.Timeline;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A server's archive and its threads. Nothing in it delays a write or fails the server. */
 public final class Archive implements AutoCloseable {
@@ -42,6 +44,7 @@ public final class Archive implements AutoCloseable {
     private final LocalArchive files;
     private final FullBackups fulls;
     private final Sealer sealer;
+    private final ForkGuard guard;
     private final Follower follower;
     private final RetryLoop following;
     private final RetryLoop maintenance;
@@ -71,7 +74,9 @@ public final class Archive implements AutoCloseable {
                         config.backups().archive().sizeBytesMax());
         this.fulls = new FullBackups(config, store, files, clock, free);
         this.sealer = new Sealer(config, files, clock);
-        this.follower = new Follower(store, files, fulls, sealer, clock, this::purgeFloor);
+        var continuity = new Continuity(new Timeline(store, config.clusterId()), files, sealer);
+        this.guard = new ForkGuard(config.name(), continuity, clock);
+        this.follower = new Follower(store, files, fulls, sealer, guard, clock, this::purgeFloor);
         this.following = new RetryLoop("archive", "archive is paused", SECOND, this::follow);
         this.maintenance =
                 new RetryLoop(
@@ -100,6 +105,7 @@ public final class Archive implements AutoCloseable {
                                                         files,
                                                         follower,
                                                         sealer,
+                                                        continuity,
                                                         this::purgeFloor,
                                                         () ->
                                                                 ArchiveStatus.firstReason(
@@ -159,7 +165,9 @@ public final class Archive implements AutoCloseable {
                 oldest,
                 uploader.map(Uploader::status),
                 sealer.findKey().map(RecoveryKey::id).orElse(""),
-                List.of());
+                Stream.of(guard.findWarning(), uploader.flatMap(Uploader::findWarning))
+                        .flatMap(Optional::stream)
+                        .toList());
     }
 
     /**

@@ -74,6 +74,10 @@ record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeByte
         return String.format(Locale.ROOT, "changes-%019d", revision);
     }
 
+    static boolean isClosedSegment(String name) {
+        return name.startsWith("changes-");
+    }
+
     static boolean isOpenSegment(String name) {
         return name.matches("open-0\\d{18}");
     }

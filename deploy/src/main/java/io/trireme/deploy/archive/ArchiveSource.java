@@ -13,9 +13,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** One cluster's archive, opened for reading: a server's own directory, or one off site. */
 public final class ArchiveSource implements AutoCloseable {
@@ -46,32 +47,46 @@ public final class ArchiveSource implements AutoCloseable {
     public record Gap(long afterRevision, Instant from, long untilRevision, Instant until) {}
 
     /**
-     * Opens the archive at a URL, or the only one below it.
+     * Opens the archive at a URL, or the one below it that succeeds all others there.
      *
-     * @throws ConfigException if there is none, or several
+     * @param notes takes the explanation of that choice
+     * @throws ConfigException if there is no such archive
      */
     public static ArchiveSource open(ArchiveUrl url, Consumer<String> notes) throws IOException {
-        List<ArchiveUrl> found = find(url);
-        if (found.size() > 1) {
-            throw new ConfigException(
-                    "%s has the archives of %d clusters or servers; `trireme archive list` shows what each covers. Name one:%s"
-                            .formatted(
-                                    url,
-                                    found.size(),
-                                    found.stream()
-                                            .map(one -> "\n  " + one)
-                                            .collect(Collectors.joining())));
+        SortedMap<String, ArchiveUrl> found = find(url);
+        if (found.size() == 1) {
+            return at(found.firstEntry().getValue());
         }
-        if (!found.getFirst().equals(url)) {
-            notes.accept("Reading the archive " + found.getFirst() + ".");
+        var candidates = new ArrayList<Candidate>();
+        for (var one : found.entrySet()) {
+            try (var source = at(one.getValue())) {
+                candidates.add(
+                        new Candidate(
+                                one.getKey(),
+                                source.url,
+                                Origin.find(source.storage),
+                                source.newestChain()));
+            }
         }
-        return at(found.getFirst());
+        return at(Candidate.choose(url, candidates, notes).url());
+    }
+
+    /** How each archive at or below a URL began, by its URL, as far as that is recorded. */
+    public static SortedMap<String, String> origins(ArchiveUrl url) throws IOException {
+        var origins = new TreeMap<String, String>();
+        for (ArchiveUrl below : find(url).values()) {
+            try (var storage = Storage.open(below)) {
+                Origin.find(storage)
+                        .ifPresent(origin -> origins.put(below.toString(), origin.describe()));
+            }
+        }
+        return origins;
     }
 
     /** What can be restored from the archives at or below a URL. */
     public static List<Stretch> stretches(ArchiveUrl url) throws IOException {
         var stretches = new ArrayList<Stretch>();
-        for (ArchiveUrl one : find(url)) {
+        for (ArchiveUrl one : find(url).values()) {
             try (var source = at(one)) {
                 stretches.addAll(source.stretches());
             }
@@ -96,20 +111,22 @@ public final class ArchiveSource implements AutoCloseable {
         return gaps;
     }
 
-    private static List<ArchiveUrl> find(ArchiveUrl url) throws IOException {
+    /** The archives at or below a URL, by the names of their directories. */
+    private static SortedMap<String, ArchiveUrl> find(ArchiveUrl url) throws IOException {
         if (url instanceof ArchiveUrl.Directory(Path path) && !Files.isDirectory(path)) {
             throw new ConfigException("there is no directory " + path);
         }
-        var found = new ArrayList<ArchiveUrl>();
+        var found = new TreeMap<String, ArchiveUrl>();
         try (var source = at(url)) {
             if (source.hasFiles()) {
-                return List.of(url);
+                found.put("", url);
+                return found;
             }
             for (String name : source.storage.directories()) {
                 if (name.startsWith("trireme-")) {
                     try (var below = at(url.resolve(name))) {
                         if (below.hasFiles()) {
-                            found.add(below.url);
+                            found.put(name, below.url);
                         }
                     }
                 }
@@ -155,6 +172,15 @@ public final class ArchiveSource implements AutoCloseable {
 
     Catalog withoutSegments() throws IOException {
         return catalog(Long.MAX_VALUE);
+    }
+
+    /** The catalog without the segments before the newest full backup. */
+    Catalog newestChain() throws IOException {
+        return catalog(
+                withoutSegments()
+                        .findNewest(ArchiveFile.Kind.FULL)
+                        .map(ArchiveFile::last)
+                        .orElse(Long.MAX_VALUE));
     }
 
     /** The catalog without the segments that end before a revision. */

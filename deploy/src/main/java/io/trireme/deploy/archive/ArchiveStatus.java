@@ -40,7 +40,8 @@ public record ArchiveStatus(
     /** Twice the time after which an idle cluster uploads that nothing has changed. */
     private static final Duration OFF_SITE_AGE_MAX = Duration.ofMinutes(1);
 
-    private static final Duration GAP_WARNING = Duration.ofDays(1);
+    /** How long an event such as a gap is a warning. */
+    static final Duration RECENT = Duration.ofDays(1);
 
     /** An older server leaves the newer fields out. */
     public ArchiveStatus {
@@ -103,7 +104,7 @@ public record ArchiveStatus(
                                                                     + time
                                                                     + " are not off site"));
                             own.lastGap
-                                    .filter(time -> time.plus(GAP_WARNING).isAfter(now))
+                                    .filter(time -> isRecent(time, now))
                                     .ifPresent(
                                             time ->
                                                     warnings.add(
@@ -127,6 +128,11 @@ public record ArchiveStatus(
                                         keys.entrySet().stream()
                                                 .map(one -> one.getKey() + ": " + one.getValue())
                                                 .collect(Collectors.joining(", "))));
+    }
+
+    /** A time far in the future, from a wrong clock, must not keep a warning until then. */
+    static boolean isRecent(Instant time, Instant now) {
+        return Duration.between(time, now).abs().compareTo(RECENT) < 0;
     }
 
     /** The first text that is not empty, if any. */

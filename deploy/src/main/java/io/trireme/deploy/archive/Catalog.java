@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  * The files of one archive, and what can be restored from them; pure. Segments may overlap, since
  * all servers see the same changes at the same revisions.
  *
- * @param files by their first revision
+ * @param files by their first revision. Of segments that begin together, the one with the last name
+ *     comes first: if two clones upload at once, its writer keeps the directory
  */
 record Catalog(List<ArchiveFile> files) {
     static final Catalog EMPTY = new Catalog(List.of());
@@ -40,7 +41,12 @@ record Catalog(List<ArchiveFile> files) {
                 files.stream()
                         .sorted(
                                 Comparator.comparingLong(ArchiveFile::after)
-                                        .thenComparing(ArchiveFile::time))
+                                        .thenComparingLong(
+                                                file -> file.isSegment() ? -file.last() : 0)
+                                        .thenComparingLong(
+                                                file ->
+                                                        (file.isSegment() ? -1 : 1)
+                                                                * file.time().toEpochMilli()))
                         .toList();
     }
 
@@ -58,6 +64,16 @@ record Catalog(List<ArchiveFile> files) {
 
     Optional<ArchiveFile> findNewest(ArchiveFile.Kind kind) {
         return all(kind).reversed().stream().findFirst();
+    }
+
+    /** The segment with the last name. */
+    Optional<ArchiveFile> findLastSegment() {
+        return files.stream()
+                .filter(ArchiveFile::isSegment)
+                .max(
+                        Comparator.comparingLong(ArchiveFile::last)
+                                .thenComparingLong(ArchiveFile::after)
+                                .thenComparing(ArchiveFile::time));
     }
 
     /** The secrets that were current at a revision. */

@@ -1,5 +1,7 @@
 package io.trireme.deploy.archive;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.trireme.api.io.Durable;
 import io.trireme.deploy.backup.NewFile;
 import io.trireme.deploy.pki.PrivateFolder;
@@ -8,10 +10,12 @@ import io.trireme.store.ratis.files.DataDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.Predicate;
@@ -22,6 +26,9 @@ record DirectoryStorage(Path directory) implements Storage {
     private static final long RESERVE_BYTES = 1L << 30;
     private static final Duration UNFINISHED_AGE = Duration.ofHours(1);
 
+    /** A file with the last segment's name, because a directory can only be listed whole. */
+    private static final String LAST_SEGMENT = "last-segment";
+
     @Override
     public void list(String after, Visitor visitor) throws IOException {
         Queue<String> names = names(name -> name.compareTo(after) > 0);
@@ -30,6 +37,16 @@ record DirectoryStorage(Path directory) implements Storage {
             if (Files.isRegularFile(path) && !visitor.visit(name, path.toFile().length())) {
                 return;
             }
+        }
+    }
+
+    @Override
+    public Optional<String> findLaterSegment(String after) throws IOException {
+        try {
+            return Optional.of(Files.readString(directory.resolve(LAST_SEGMENT), ISO_8859_1))
+                    .filter(name -> ArchiveFile.isClosedSegment(name) && name.compareTo(after) > 0);
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
         }
     }
 
@@ -75,6 +92,9 @@ record DirectoryStorage(Path directory) implements Storage {
         try (var file = NewFile.begin(unfinished.resolve(name));
                 var in = content.open()) {
             file.write(in::transferTo);
+            if (ArchiveFile.isClosedSegment(name) && findLaterSegment(name).isEmpty()) {
+                Files.writeString(directory.resolve(LAST_SEGMENT), name);
+            }
             Files.move(file.part(), directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         }
         Durable.sync(directory);

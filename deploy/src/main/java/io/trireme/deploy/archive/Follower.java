@@ -15,8 +15,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -63,6 +61,7 @@ final class Follower {
     private final LocalArchive files;
     private final FullBackups fulls;
     private final Sealer sealer;
+    private final ForkGuard guard;
     private final InstantSource clock;
     private final Supplier<Revision> purgeFloor;
     private final Map<LeaseId, Long> leaseSeconds = new HashMap<>();
@@ -89,12 +88,14 @@ final class Follower {
             LocalArchive files,
             FullBackups fulls,
             Sealer sealer,
+            ForkGuard guard,
             InstantSource clock,
             Supplier<Revision> purgeFloor) {
         this.store = store;
         this.files = files;
         this.fulls = fulls;
         this.sealer = sealer;
+        this.guard = guard;
         this.clock = clock;
         this.purgeFloor = purgeFloor;
     }
@@ -152,14 +153,12 @@ final class Follower {
 
     /** Returns the file to continue after. */
     private ArchiveFile prepare() throws IOException, InterruptedException {
-        long current = store.currentRevision().value();
-        files.recover();
+        // A member that is still catching up must not be taken for one that was rolled back.
+        var _ = store.currentRevision();
+        guard.open();
         if (!started) {
             files.deleteUnfinished();
             started = true;
-            if (files.catalog().lastRevision() > current) {
-                setAside();
-            }
         }
         if (isPurgeDue()) {
             files.delete(files.catalog().files());
@@ -170,7 +169,7 @@ final class Follower {
         if (end.isPresent() && !outrun && !fulls.isOverLimit()) {
             return end.get();
         }
-        ArchiveFile full = fulls.take(_ -> {});
+        ArchiveFile full = fulls.take(_ -> guard.recordPosition());
         outrun = false;
         fulls.expire();
         if (end.isPresent() && end.get().last() < full.last()) {
@@ -181,16 +180,6 @@ final class Follower {
                     .log("archive missed changes; a full backup starts a new chain");
         }
         return full;
-    }
-
-    /** The store began again under its old cluster id, so equal revisions are other changes. */
-    private void setAside() throws IOException {
-        Path aside = Path.of(files.directory() + "-" + clock.instant().getEpochSecond());
-        Files.move(files.directory(), aside);
-        log.atWarn()
-                .addKeyValue("directory", aside)
-                .log("archive is ahead of the store; moved aside");
-        files.recover();
     }
 
     private boolean isPurgeDue() {
@@ -286,6 +275,7 @@ final class Follower {
             checkKeys();
             // Nothing may be appended behind a write that failed half way.
             following = false;
+            guard.recordPosition();
             files.append(written, seen, seenAt, pending);
             following = true;
             written = seen;

@@ -2,9 +2,9 @@ package io.trireme.deploy.archive;
 
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.pki.RecoveryKey;
-import io.trireme.store.Store;
 import io.trireme.store.StoreException;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -17,15 +17,16 @@ import java.util.concurrent.atomic.AtomicReference;
  * still on its way when the claim is lost does no harm: a name always stands for the same changes.
  */
 final class OffSite implements AutoCloseable {
-    private final Store store;
+    private final Continuity continuity;
     private final UploaderClaim claim;
     private final ArchiveSource source;
+    private volatile boolean forked;
 
     /** Without the segments before the newest full backup. */
     private final AtomicReference<Catalog> catalog = new AtomicReference<>(Catalog.EMPTY);
 
-    OffSite(Store store, UploaderClaim claim, ArchiveUrl url) throws IOException {
-        this.store = store;
+    OffSite(Continuity continuity, UploaderClaim claim, ArchiveUrl url) throws IOException {
+        this.continuity = continuity;
         this.claim = claim;
         this.source = ArchiveSource.offSite(url.resolve(claim.directory()));
     }
@@ -39,16 +40,48 @@ final class OffSite implements AutoCloseable {
     }
 
     boolean isHeld() {
-        return claim.isHeld(store);
+        return !forked && claim.isHeld(continuity.timeline().store());
+    }
+
+    Optional<Origin> findOrigin() {
+        return claim.origin();
     }
 
     void list() throws IOException {
-        catalog.set(
-                source.catalog(
-                        source.withoutSegments()
-                                .findNewest(ArchiveFile.Kind.FULL)
-                                .map(ArchiveFile::last)
-                                .orElse(Long.MAX_VALUE)));
+        catalog.set(requireContinued());
+        if (claim.origin().isPresent() && Origin.find(source.storage()).isEmpty()) {
+            byte[] origin = claim.origin().get().encode();
+            requireHeld();
+            source.storage()
+                    .write(Origin.FILE_NAME, origin.length, () -> new ByteArrayInputStream(origin));
+        }
+    }
+
+    /**
+     * Lists the files again unless the last segment is the one that this server knows. The claim
+     * cannot show that: a clone, or a machine that resumes from a snapshot, has a copy of it.
+     */
+    void listIfChanged() throws IOException {
+        Catalog known = catalog();
+        Optional<String> last = known.findLastSegment().map(ArchiveFile::name);
+        String after =
+                last.orElseGet(() -> ArchiveFile.beforeSegmentsFrom(known.lastRevision() + 1));
+        if (!source.storage()
+                .findLaterSegment(after)
+                .equals(last.map(name -> name + SealedFile.SUFFIX))) {
+            list();
+        }
+    }
+
+    /** Returns the newest chain, or gives up the claim if the store does not continue it. */
+    Catalog requireContinued() throws IOException {
+        Catalog listed = source.newestChain();
+        Optional<String> fork = continuity.checkOffSite(source, listed);
+        if (fork.isPresent()) {
+            forked = true;
+            throw new StoreException.Unavailable(fork.get());
+        }
+        return listed;
     }
 
     void upload(ArchiveFile file, RecoveryKey key, Storage.Content content) throws IOException {
@@ -89,7 +122,7 @@ final class OffSite implements AutoCloseable {
 
     /** Deletes what is too old, and what a purge has replaced. The newest chain always stays. */
     void expire(Instant oldest, long purgeFloor) throws IOException {
-        Catalog listed = source.withoutSegments();
+        Catalog listed = requireContinued().without(ArchiveFile::isSegment);
         Catalog kept = listed.without(Catalog.purgedBy(purgeFloor));
         kept = kept.without(kept.planExpired(oldest, Long.MAX_VALUE)::contains);
         List<ArchiveFile> fulls = kept.all(ArchiveFile.Kind.FULL);

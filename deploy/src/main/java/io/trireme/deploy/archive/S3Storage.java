@@ -23,6 +23,7 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /** A prefix in a bucket. Each file is one request, so an interrupted upload leaves nothing. */
@@ -105,6 +106,28 @@ final class S3Storage implements Storage {
                     }
                 }
             }
+        } catch (SdkException e) {
+            throw failure(url, e);
+        }
+    }
+
+    @Override
+    public Optional<String> findLaterSegment(String after) throws IOException {
+        try {
+            return client
+                    .listObjectsV2(
+                            request ->
+                                    request.bucket(url.bucket())
+                                            .prefix(url.prefix())
+                                            .delimiter("/")
+                                            .startAfter(url.prefix() + after)
+                                            .maxKeys(2))
+                    .contents()
+                    .reversed()
+                    .stream()
+                    .map(object -> object.key().substring(url.prefix().length()))
+                    .filter(ArchiveFile::isClosedSegment)
+                    .findFirst();
         } catch (SdkException e) {
             throw failure(url, e);
         }

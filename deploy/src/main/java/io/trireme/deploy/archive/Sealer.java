@@ -13,7 +13,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * The writer of a server's keys and settings into its archive. The follower calls it under its lock
@@ -33,6 +36,7 @@ final class Sealer {
     private Optional<ArchiveFile> sealed = Optional.empty();
     private volatile Optional<RecoveryKey> key = Optional.empty();
     private volatile String problem = "";
+    private final Set<RecoveryKey> used = ConcurrentHashMap.newKeySet();
 
     Sealer(ServerConfig config, LocalArchive files, InstantSource clock) {
         this.config = config;
@@ -57,6 +61,15 @@ final class Sealer {
                                 "the recovery key "
                                         + RecoveryKey.file(config.pkiDir())
                                         + " is missing"));
+    }
+
+    /**
+     * The server's present and retired recovery keys, and any that was overwritten while it ran.
+     */
+    RecoveryKeys knownKeys() throws IOException {
+        return new RecoveryKeys(
+                Stream.concat(RecoveryKeys.ofServer(config.pkiDir()).all().stream(), used.stream())
+                        .toList());
     }
 
     /** Why the present keys are not sealed; empty if they are. */
@@ -92,6 +105,7 @@ final class Sealer {
                 seal(present.get());
             }
             key = present;
+            present.ifPresent(used::add);
             problem = "";
             if (present.isPresent()) {
                 unchecked = seen + 1;

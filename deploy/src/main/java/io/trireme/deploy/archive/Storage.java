@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** A directory or a bucket's prefix. A file is there whole or not at all. Thread-safe. */
 interface Storage extends AutoCloseable {
@@ -29,6 +30,12 @@ interface Storage extends AutoCloseable {
 
     /** Visits the files whose names sort after a text, in order. */
     void list(String after, Visitor visitor) throws IOException;
+
+    /**
+     * The name of a segment that sorts after a text, and not the first of them if there are
+     * several. It is asked before each upload, so it must be cheap.
+     */
+    Optional<String> findLaterSegment(String after) throws IOException;
 
     List<String> directories() throws IOException;
 

@@ -69,9 +69,11 @@ final class Transfer {
         Catalog own = unpurged(parts.files().catalog());
         RecoveryKey key = parts.sealer().requireKey();
         Optional<ArchiveFile> marker = findMarker(own, key);
-        if (marker.isEmpty()) {
+        long sent = unpurged(remote.catalog()).findEnd().map(ArchiveFile::last).orElse(0L);
+        if (marker.isEmpty() || own.lastRevision() <= sent) {
             return Outcome.IDLE;
         }
+        remote.listIfChanged();
         Optional<ArchiveFile> end = unpurged(remote.catalog()).findEnd();
         if (end.isPresent() && !own.segmentsAfter(end.get().last()).isEmpty()) {
             return sendChanges(own, end.get(), key);
@@ -104,6 +106,7 @@ final class Transfer {
         var out = new ByteArrayOutputStream();
         out.write(SegmentReader.HEADER.array());
         List<Block> blocks = readBlocks(segments, end.last(), out);
+        out.write(parts.continuity().trailer());
         byte[] bytes = out.toByteArray();
         Block last = blocks.getLast();
         var file =
@@ -224,6 +227,7 @@ final class Transfer {
                         .filter(file -> file.last() <= chain.get().end().last())
                         .findFirst();
         if (full.isPresent()) {
+            var _ = remote.requireContinued();
             copy(full.get(), full.get(), key);
         }
         return full.isPresent();

@@ -44,6 +44,7 @@ final class Uploader implements AutoCloseable {
             LocalArchive files,
             Follower follower,
             Sealer sealer,
+            Continuity continuity,
             Supplier<Revision> purgeFloor,
             Supplier<String> pauseReason,
             InstantSource clock) {}
@@ -124,6 +125,13 @@ final class Uploader implements AutoCloseable {
                 Optional.of(settings.uploadInterval().toMillis()));
     }
 
+    Optional<String> findWarning() {
+        return transfer.flatMap(held -> held.remote().findOrigin())
+                .flatMap(
+                        origin ->
+                                origin.findWarning("the off-site archive", parts.clock.instant()));
+    }
+
     private String problem() {
         return ArchiveStatus.firstReason(changes.problem(), maintenance.problem());
     }
@@ -182,9 +190,10 @@ final class Uploader implements AutoCloseable {
         var _ = parts.sealer.requireKey();
         Storage.open(url()).close();
         Optional<UploaderClaim> claim =
-                UploaderClaim.take(parts.store, parts.config, parts.clock.instant());
+                UploaderClaim.take(
+                        parts.config.name(), url(), parts.continuity, parts.clock.instant());
         if (claim.isPresent()) {
-            var remote = new OffSite(parts.store, claim.get(), url());
+            var remote = new OffSite(parts.continuity, claim.get(), url());
             transfer = Optional.of(new Transfer(parts, remote));
             listing.finish();
             log.atInfo().addKeyValue("url", remote.source().url()).log("uploading the archive");

@@ -1,85 +1,113 @@
 package io.trireme.deploy.archive;
 
-import io.trireme.deploy.config.ServerConfig;
-import io.trireme.store.Bytes;
-import io.trireme.store.Compare;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.trireme.deploy.config.ArchiveUrl;
+import io.trireme.store.Consistency;
 import io.trireme.store.KeyValue;
-import io.trireme.store.Operation;
-import io.trireme.store.RangeOutcome;
-import io.trireme.store.RangeRequest;
+import io.trireme.store.LeaseId;
 import io.trireme.store.Revision;
 import io.trireme.store.Store;
-import io.trireme.store.Transaction;
-import io.trireme.store.TransactionOutcome;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The right to upload, as a key in the store. The key's revision is the fencing token. It also
- * names the cluster's directory, which is new for every cluster id, so a restored cluster never
- * writes to its ancestor's.
+ * The right to upload, as a key in the store. It also names the cluster's directory, which is new
+ * after a restore and after a fork, so no cluster writes to the directory of another history.
+ *
+ * @param origin empty if release 0.3.0 has held the claim
+ * @param token the key's revision, which is the fencing token
  */
-record UploaderClaim(String directory, Revision token) {
-    private static final Bytes KEY = Bytes.utf8("/trireme/archive/uploader");
+record UploaderClaim(String clusterId, String directory, Optional<Origin> origin, Revision token) {
+    private static final Logger log = LoggerFactory.getLogger(UploaderClaim.class);
+
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
 
     /** Takes the claim from whoever has it; empty if another server was faster. */
-    static Optional<UploaderClaim> take(Store store, ServerConfig config, Instant now) {
-        Optional<KeyValue> before = read(store);
+    static Optional<UploaderClaim> take(
+            String server, ArchiveUrl url, Continuity continuity, Instant now) throws IOException {
+        StoreKey key = key(continuity.timeline().store());
+        String clusterId = continuity.timeline().clusterId();
+        Optional<KeyValue> entry = key.find(Consistency.LINEARIZABLE);
+        Optional<UploaderClaim> before = entry.flatMap(UploaderClaim::parse);
+        var predecessors = new TreeMap<String, Long>();
+        Optional<String> fork = Optional.empty();
+        if (before.isPresent()) {
+            UploaderClaim old = before.get();
+            try (var source = ArchiveSource.offSite(url.resolve(old.directory))) {
+                Catalog catalog = source.newestChain();
+                if (old.clusterId.equals(clusterId)) {
+                    fork = continuity.checkOffSite(source, catalog);
+                    if (fork.isEmpty()) {
+                        return old.write(key, server);
+                    }
+                    log.atWarn()
+                            .addKeyValue("url", source.url())
+                            .addKeyValue("reason", fork.get())
+                            .log("cannot continue the off-site archive; starting a new one");
+                }
+                old.origin.ifPresent(origin -> predecessors.putAll(origin.predecessors()));
+                predecessors.put(old.directory, catalog.lastRevision());
+            }
+        }
+        var origin =
+                new Origin(
+                        now,
+                        server,
+                        !continuity.timeline().ancestors().isEmpty(),
+                        fork.orElse(""),
+                        predecessors);
         String directory =
-                before.flatMap(entry -> findDirectory(entry, config.clusterId()))
-                        .orElseGet(
-                                () ->
-                                        "trireme-%s-%s"
-                                                .formatted(
-                                                        TIME.format(now),
-                                                        UUID.randomUUID()
-                                                                .toString()
-                                                                .substring(0, 8)));
+                "trireme-%s-%s"
+                        .formatted(TIME.format(now), UUID.randomUUID().toString().substring(0, 8));
+        return new UploaderClaim(
+                        clusterId,
+                        directory,
+                        Optional.of(origin),
+                        entry.map(KeyValue::modified).orElse(Revision.ZERO))
+                .write(key, server);
+    }
+
+    /** Replaces the claim that has this one's token. */
+    private Optional<UploaderClaim> write(StoreKey key, String server) {
         ObjectNode value =
                 JsonMapper.shared()
                         .createObjectNode()
-                        .put("clusterId", config.clusterId())
+                        .put("clusterId", clusterId)
                         .put("directory", directory)
-                        .put("server", config.name());
-        TransactionOutcome outcome =
-                store.commitOverQuota(
-                        new Transaction(
-                                List.of(
-                                        new Compare.ModRevision(
-                                                KEY,
-                                                before.map(KeyValue::modified)
-                                                        .orElse(Revision.ZERO))),
-                                List.of(new Operation.Put(KEY, Bytes.utf8(value.toString()))),
-                                List.of()));
-        return outcome.succeeded()
-                ? Optional.of(new UploaderClaim(directory, outcome.revision()))
-                : Optional.empty();
+                        .put("server", server);
+        origin.ifPresent(one -> value.set("origin", JsonMapper.shared().valueToTree(one)));
+        return key.replace(token, value.toString(), LeaseId.NONE)
+                .map(revision -> new UploaderClaim(clusterId, directory, origin, revision));
     }
 
-    private static Optional<String> findDirectory(KeyValue entry, String clusterId) {
+    private static Optional<UploaderClaim> parse(KeyValue entry) {
         try {
             JsonNode value = JsonMapper.shared().readTree(entry.value().array());
-            return Optional.of(value.path("directory").asString(""))
-                    .filter(
-                            name ->
-                                    name.matches("trireme-[\\w-]+")
-                                            && value.path("clusterId")
-                                                    .asString("")
-                                                    .equals(clusterId));
+            return Optional.of(
+                            new UploaderClaim(
+                                    value.path("clusterId").asString(""),
+                                    value.path("directory").asString(""),
+                                    Origin.parse(value.path("origin").toString().getBytes(UTF_8)),
+                                    entry.modified()))
+                    .filter(claim -> claim.directory.matches("trireme-[\\w-]+"));
         } catch (JacksonException _) {
             return Optional.empty();
         }
@@ -87,11 +115,13 @@ record UploaderClaim(String directory, Revision token) {
 
     /** Whether a quorum confirms that nobody has taken the claim since. */
     boolean isHeld(Store store) {
-        return read(store).filter(entry -> entry.modified().equals(token)).isPresent();
+        return key(store)
+                .find(Consistency.LINEARIZABLE)
+                .filter(entry -> entry.modified().equals(token))
+                .isPresent();
     }
 
-    private static Optional<KeyValue> read(Store store) {
-        return ((RangeOutcome.Found) store.range(RangeRequest.of(KEY)))
-                .entries().stream().findFirst();
+    private static StoreKey key(Store store) {
+        return new StoreKey(store, "uploader");
     }
 }

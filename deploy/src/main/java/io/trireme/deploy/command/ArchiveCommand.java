@@ -141,7 +141,15 @@ public final class ArchiveCommand implements Runnable {
                                                 ? "-"
                                                 : String.join("+", one.recoveryKeys()),
                                         one.url())));
-        print(output, Map.of("stretches", stretches), StatusTable.table(rows));
+        SortedMap<String, String> origins = ArchiveSource.origins(ArchiveUrl.parse(url));
+        var text = new StringBuilder(StatusTable.table(rows));
+        if (stretches.stream().map(ArchiveSource.Stretch::url).distinct().count() > 1) {
+            origins.forEach((archive, origin) -> text.append(archive + " was " + origin + ".\n"));
+        }
+        print(
+                output,
+                new TreeMap<>(Map.of("stretches", stretches, "origins", origins)),
+                text.toString());
         return 0;
     }
 

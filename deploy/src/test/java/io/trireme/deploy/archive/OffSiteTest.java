@@ -10,6 +10,7 @@ import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.deploy.timeline.Timeline;
 import io.trireme.store.Bytes;
 import io.trireme.store.LeaseId;
 import io.trireme.store.Operation;
@@ -277,16 +278,31 @@ final class OffSiteTest {
         }
     }
 
+    private static Continuity continuity(TestArchive server) {
+        var files = new LocalArchive(server.directory(), 1 << 20);
+        return new Continuity(
+                new Timeline(server.store, server.config.clusterId()),
+                files,
+                new Sealer(server.config, files, server.clock));
+    }
+
+    private UploaderClaim claim(TestArchive server) throws IOException {
+        return UploaderClaim.take(
+                        "a", new ArchiveUrl.Directory(offSite), continuity(server), Instant.EPOCH)
+                .orElseThrow();
+    }
+
     @Test
     void claimFencesItsPredecessorAndNamesANewDirectoryForANewCluster() throws IOException {
         try (var store = new InMemoryStore();
                 var server = new TestArchive(root.resolve("a"), store).start();
                 var restored =
                         new TestArchive(root.resolve("b"), store, "--cluster-id=other").start()) {
-            var first = UploaderClaim.take(store, server.config, Instant.EPOCH).orElseThrow();
-            var second = UploaderClaim.take(store, server.config, Instant.EPOCH).orElseThrow();
+            var first = claim(server);
+            var second = claim(server);
             assertEquals(first.directory(), second.directory());
-            try (var stale = new OffSite(store, first, new ArchiveUrl.Directory(offSite))) {
+            try (var stale =
+                    new OffSite(continuity(server), first, new ArchiveUrl.Directory(offSite))) {
                 var file = new ArchiveFile(ArchiveFile.Kind.FULL, 1, 1, Instant.EPOCH, 0);
                 assertThrows(
                         StoreException.Unavailable.class,
@@ -297,11 +313,7 @@ final class OffSiteTest {
                                         InputStream::nullInputStream));
             }
             assertEquals(List.of(), TestArchive.files(offSite, ""));
-            assertNotEquals(
-                    first.directory(),
-                    UploaderClaim.take(store, restored.config, Instant.EPOCH)
-                            .orElseThrow()
-                            .directory());
+            assertNotEquals(first.directory(), claim(restored).directory());
         }
     }
 

@@ -1,0 +1,157 @@
+package io.trireme.deploy.archive;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.trireme.store.AnswerSpace;
+import io.trireme.store.Store;
+import io.trireme.store.Transaction;
+import io.trireme.store.TransactionOutcome;
+import io.trireme.store.memory.ForwardingStore;
+import io.trireme.store.memory.InMemoryStore;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Machines are reverted, cloned and emptied, and no archive mixes two histories. */
+final class ForkTest {
+    private final TestSite site;
+    private final RecordingStore store = new RecordingStore();
+
+    ForkTest(@TempDir Path root) {
+        site = new TestSite(root);
+    }
+
+    /** A store whose present state can be copied, as by a snapshot of its machine. */
+    private static final class RecordingStore extends ForwardingStore {
+        private final List<Transaction> log = new ArrayList<>();
+
+        RecordingStore() {
+            super(new InMemoryStore());
+        }
+
+        @Override
+        public synchronized TransactionOutcome commit(Transaction transaction, AnswerSpace space) {
+            log.add(transaction);
+            return super.commit(transaction, space);
+        }
+
+        @Override
+        public TransactionOutcome commitOverQuota(Transaction transaction) {
+            return commit(transaction);
+        }
+
+        synchronized Store snapshot() {
+            var copy = new InMemoryStore();
+            log.forEach(copy::commit);
+            return copy;
+        }
+    }
+
+    private List<Path> directories() throws IOException {
+        return TestArchive.files(site.directory(), "trireme-");
+    }
+
+    private Map<String, String> restore(Path archive, TestArchive server) throws IOException {
+        return TestSite.values(site.replay(archive, TestSite.LATEST, server.key()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, is older than its archive", "20, has other changes than its archive"})
+    void revertedStoreStartsNewArchivesThatARestorePrefers(int writesBeforeTheCheck, String reason)
+            throws IOException, InterruptedException {
+        Store snapshot;
+        try (var server = site.server("a", store).start()) {
+            TestSite.upload(server, "common");
+            snapshot = store.snapshot();
+            server.put("/abandoned", "");
+            TestSite.upload(server, "abandoned");
+        }
+        Path former = directories().getFirst();
+
+        try (var server = site.server("a", snapshot)) {
+            for (int i = 0; i < writesBeforeTheCheck; i++) {
+                server.put("/filler", "" + i);
+            }
+            TestSite.upload(server.start(), "acknowledged");
+
+            for (Path parent : List.of(site.directory(), server.directory().getParent())) {
+                assertEquals("acknowledged", restore(parent, server).get("/k"));
+                assertFalse(restore(parent, server).containsKey("/abandoned"));
+            }
+            assertEquals("abandoned", restore(former, server).get("/k"));
+            TestSite.assertContains("the off-site archive is a new one", server.warnings());
+            TestSite.assertContains("the archive of memory is a new one", server.warnings());
+            TestSite.assertContains(reason, server.warnings());
+        }
+    }
+
+    @Test
+    void cloneLeavesItsOriginalsDirectoryAloneAndARestoreListsBoth()
+            throws IOException, InterruptedException {
+        try (var original = site.server("a", store).start()) {
+            TestSite.upload(original, "common");
+            Store snapshot = store.snapshot();
+            TestSite.upload(original, "original");
+            Path directory = directories().getFirst();
+            List<Path> before = TestArchive.files(directory, "");
+
+            try (var clone = site.server("b", snapshot).start()) {
+                TestSite.upload(clone, "clone");
+            }
+
+            assertEquals(before, TestArchive.files(directory, ""));
+            TestSite.upload(original, "lives on");
+            assertEquals("", original.warnings());
+            String refusal = site.refusal(TestSite.LATEST, original.key());
+            TestSite.assertContains(directory + "\n    ends at ", refusal);
+            TestSite.assertContains("reverted or cloned", refusal);
+        }
+    }
+
+    /** This is also what a machine finds when it resumes from a snapshot with memory. */
+    @Test
+    void uploaderThatStillHoldsItsClaimNoticesAnotherWriter()
+            throws IOException, InterruptedException {
+        try (var paused = site.server("a", store).start()) {
+            TestSite.upload(paused, "common");
+            try (var other = site.server("b", store.snapshot()).start()) {
+                TestSite.upload(other, "other");
+            }
+            assertEquals(1, directories().size());
+            Path directory = directories().getFirst();
+            List<Path> before = TestArchive.files(directory, "");
+
+            TestSite.upload(paused, "resumed");
+
+            assertEquals(before, TestArchive.files(directory, ""));
+            assertEquals("resumed", site.restore(TestSite.LATEST, paused.key()));
+        }
+    }
+
+    @Test
+    void restoredClusterSucceedsItsAncestorButAnEmptyOneDoesNot()
+            throws IOException, InterruptedException {
+        try (var server = site.server("a", store).start()) {
+            TestSite.upload(server, "ancestor");
+        }
+        try (var server = site.server("b", store.snapshot(), "--cluster-id=restored").start()) {
+            TestSite.upload(server, "restored");
+            assertEquals("restored", site.restore(TestSite.LATEST, server.key()));
+            assertEquals("", server.warnings());
+        }
+        try (var server = site.server("c", new InMemoryStore()).start()) {
+            TestSite.upload(server, "empty");
+            TestSite.assertContains(
+                    "archives of 3 clusters", site.refusal(TestSite.LATEST, server.key()));
+        }
+    }
+}
