@@ -95,7 +95,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no recent backup. Its log says why: look for \"backup failed\"."
       - alert: TriremeOffSiteBehind
-        expr: (time() - max by (job) (trireme_archive_offsite_timestamp_seconds)) * max by (job) (trireme_archive_offsite_enabled) > 300
+        expr: abs(time() - max by (job) (trireme_archive_offsite_timestamp_seconds)) * max by (job) (trireme_archive_offsite_enabled) > 300
         for: 5m
         labels: {severity: ticket}
         annotations:

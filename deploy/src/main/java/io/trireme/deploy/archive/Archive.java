@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -159,13 +158,16 @@ public final class Archive implements AutoCloseable {
                         following.problem(), maintenance.problem(), sealer.problem()),
                 starts.stream().findFirst(),
                 catalog.sizeBytes(),
-                starts.stream().skip(1).max(Comparator.naturalOrder()),
+                starts.stream().skip(1).reduce((_, later) -> later),
                 rehearsal.findLast(),
                 rehearsal.problem(),
                 oldest,
                 uploader.map(Uploader::status),
                 sealer.findKey().map(RecoveryKey::id).orElse(""),
-                Stream.of(guard.findWarning(), uploader.flatMap(Uploader::findWarning))
+                Stream.of(
+                                guard.findWarning(),
+                                catalog.times().findWarning(config.name()),
+                                uploader.flatMap(Uploader::findWarning))
                         .flatMap(Optional::stream)
                         .toList());
     }

@@ -24,7 +24,7 @@ record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeByte
                     .withZone(ZoneOffset.UTC);
     private static final Pattern NAME =
             Pattern.compile(
-                    "(changes|full|key|secrets)-(\\d{19})-(\\d{19})-([\\dT.]{19}Z)(?:-([0-9a-f]{1,32}))?");
+                    "(changes|full|jump|key|secrets)-(\\d{19})-(\\d{19})-([\\dT.]{19}Z)(?:-([0-9a-f]{1,16}))?");
 
     enum Kind {
         FULL,
@@ -37,7 +37,9 @@ record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeByte
          * A marker: the revisions above {@code after} are sealed with the recovery key whose id is
          * the label. A chain that begins at {@code last} or later needs no other key.
          */
-        KEY
+        KEY,
+        /** A marker of a {@link ClockJump} after this revision. The label is the time before it. */
+        JUMP
     }
 
     ArchiveFile {

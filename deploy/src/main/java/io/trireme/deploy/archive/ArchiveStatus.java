@@ -103,6 +103,13 @@ public record ArchiveStatus(
                                                             "the changes since "
                                                                     + time
                                                                     + " are not off site"));
+                            own.newest
+                                    .filter(time -> findAge(time, now).isEmpty())
+                                    .ifPresent(
+                                            time ->
+                                                    warnings.add(
+                                                            "the age of the off-site copy is unknown: %s dates it %s, which is in the future; check the clocks"
+                                                                    .formatted(server, time)));
                             own.lastGap
                                     .filter(time -> isRecent(time, now))
                                     .ifPresent(
@@ -113,6 +120,13 @@ public record ArchiveStatus(
                                                                     + "; see `trireme archive list`"));
                         });
         return warnings;
+    }
+
+    /** The age of a time from another clock; empty if one of the two clocks must be wrong. */
+    public static Optional<Duration> findAge(Instant time, Instant now) {
+        return ClockJump.isBack(time, now)
+                ? Optional.empty()
+                : Optional.of(time.isAfter(now) ? Duration.ZERO : Duration.between(time, now));
     }
 
     /** A warning if the servers seal with different recovery keys. */

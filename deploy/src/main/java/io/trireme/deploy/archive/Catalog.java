@@ -2,7 +2,6 @@ package io.trireme.deploy.archive;
 
 import io.trireme.store.Revision;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,6 +40,7 @@ record Catalog(List<ArchiveFile> files) {
                 files.stream()
                         .sorted(
                                 Comparator.comparingLong(ArchiveFile::after)
+                                        .thenComparing(ArchiveFile::isSegment)
                                         .thenComparingLong(
                                                 file -> file.isSegment() ? -file.last() : 0)
                                         .thenComparingLong(
@@ -126,6 +126,10 @@ record Catalog(List<ArchiveFile> files) {
                 .orElse(0);
     }
 
+    ArchiveTimes times() {
+        return new ArchiveTimes(this);
+    }
+
     long sizeBytes() {
         return files.stream().mapToLong(ArchiveFile::sizeBytes).sum();
     }
@@ -182,14 +186,14 @@ record Catalog(List<ArchiveFile> files) {
     }
 
     /**
-     * The files that are not needed to reach back to a time, or exceed a size. The newest chain
+     * The files that are not needed to reach back to an age, or exceed a size. The newest chain
      * always stays. Full backups come first, so an interrupted deletion leaves no broken chain.
      */
-    List<ArchiveFile> planExpired(Instant oldest, long sizeBytesMax) {
+    List<ArchiveFile> planExpired(Predicate<ArchiveFile> tooOld, long sizeBytesMax) {
         List<ArchiveFile> fulls = all(ArchiveFile.Kind.FULL);
         int first = 0;
         while (first + 1 < fulls.size()
-                && (!fulls.get(first + 1).time().isAfter(oldest)
+                && (tooOld.test(fulls.get(first + 1))
                         || without(before(fulls.get(first))).sizeBytes() > sizeBytesMax)) {
             first++;
         }
@@ -213,6 +217,7 @@ record Catalog(List<ArchiveFile> files) {
                     case CHANGES -> file.last() <= full.last();
                     case SECRETS -> file.after() < secrets;
                     case KEY -> file.after() < key;
+                    case JUMP -> file.after() < full.last();
                     case OPEN -> false;
                 };
     }

@@ -68,10 +68,22 @@ final class ChainReplay {
         this.progress = progress;
     }
 
-    /** The revision before a segment's first change after a time. */
-    long lastRevisionAt(ArchiveFile segment, Instant limit) throws IOException {
+    /**
+     * The revision before a segment's first change after a time.
+     *
+     * @param since the time before the segment
+     */
+    long lastRevisionAt(ArchiveFile segment, Instant since, Instant limit) throws IOException {
         try (var reader = new SegmentReader(download(segment), segment)) {
-            while (reader.next()) {
+            for (Instant previous = since; reader.next(); previous = reader.block().time()) {
+                // Release 0.3.0 wrote no markers for its jumps.
+                Block block = reader.block();
+                if (previous.isBefore(limit)
+                        && block.time().isAfter(limit)
+                        && ClockJump.isJump(previous, block.time())) {
+                    throw ArchiveTimes.skipped(
+                            limit, new ClockJump(block.after(), previous, block.time()));
+                }
                 for (ArchivedChange one : reader.changes(Follower.ALL)) {
                     if (one.change().time().isAfter(limit)) {
                         return one.revision() - 1;

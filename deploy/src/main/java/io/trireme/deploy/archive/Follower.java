@@ -20,7 +20,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +78,7 @@ final class Follower {
     private Instant seenAt = Instant.EPOCH;
     private long flushedNanos;
     private long keysCheckedNanos;
-    private boolean keysChanged;
+    private boolean flushSoon;
     private volatile boolean following;
     private volatile boolean restartWanted;
 
@@ -169,7 +168,16 @@ final class Follower {
         if (end.isPresent() && !outrun && !fulls.isOverLimit()) {
             return end.get();
         }
-        ArchiveFile full = fulls.take(_ -> guard.recordPosition());
+        ArchiveFile full =
+                fulls.take(
+                        (revision, time) -> {
+                            guard.recordPosition();
+                            if (end.isPresent() && end.get().last() == revision.value()) {
+                                return end.get().time();
+                            }
+                            var _ = files.markJump(time);
+                            return time;
+                        });
         outrun = false;
         fulls.expire();
         if (end.isPresent() && end.get().last() < full.last()) {
@@ -193,8 +201,8 @@ final class Follower {
             outrun = signal instanceof Watch.Compacted;
             return false;
         }
-        Instant now =
-                Collections.max(List.of(seenAt, clock.instant().truncatedTo(ChronoUnit.MILLIS)));
+        Instant wall = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+        Instant now = wall.isAfter(seenAt) || ClockJump.isBack(seenAt, wall) ? wall : seenAt;
         var changes = new ArrayList<ArchivedChange>(events.size());
         for (WatchEvent event : events) {
             if (!Heartbeats.isHeartbeat(event)) {
@@ -242,6 +250,11 @@ final class Follower {
             if (!following) {
                 throw new IOException("cannot write to " + files.directory());
             }
+            if (ClockJump.isJump(seenAt, now)) {
+                // No block has times from both sides of a jump.
+                flush();
+                flushSoon = true;
+            }
             seenAt = now;
             for (ArchivedChange change : changes) {
                 if (pendingBytes >= BLOCK_BYTES && change.revision() > seen) {
@@ -256,7 +269,7 @@ final class Follower {
                 checkKeys();
             }
             if (System.nanoTime() - flushedNanos
-                    >= (pending.isEmpty() && !keysChanged ? IDLE_FLUSH : FLUSH).toNanos()) {
+                    >= (pending.isEmpty() && !flushSoon ? IDLE_FLUSH : FLUSH).toNanos()) {
                 flush();
             }
             advanced.signalAll();
@@ -267,7 +280,7 @@ final class Follower {
 
     private void checkKeys() {
         keysCheckedNanos = System.nanoTime();
-        keysChanged |= sealer.sealIfChanged(seen);
+        flushSoon |= sealer.sealIfChanged(seen);
     }
 
     private void flush() throws IOException {
@@ -279,7 +292,7 @@ final class Follower {
             files.append(written, seen, seenAt, pending);
             following = true;
             written = seen;
-            keysChanged = false;
+            flushSoon = false;
             pending.clear();
             pendingBytes = 0;
             flushedNanos = System.nanoTime();
@@ -299,12 +312,24 @@ final class Follower {
 
     /** Takes a full backup within the present chain. */
     void takeFull() throws IOException, InterruptedException {
+        Optional<ArchiveFile> before = files.catalog().findEnd();
         fulls.take(
-                revision -> {
+                (revision, time) -> {
                     if (!await(revision)) {
                         throw new IOException(
                                 "the archive has not caught up with its new full backup");
                     }
+                    // The clock may have stepped meanwhile, and the time must fit the revision's
+                    // period.
+                    ArchiveTimes.Period period =
+                            files.catalog().times().periods().stream()
+                                    .filter(one -> one.last() >= revision.value())
+                                    .findFirst()
+                                    .orElseThrow();
+                    boolean fits =
+                            period.contains(time)
+                                    && before.filter(end -> end.time().isAfter(time)).isEmpty();
+                    return fits ? time : period.until();
                 });
         resealLater();
     }

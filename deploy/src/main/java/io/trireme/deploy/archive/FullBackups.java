@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Takes the full backups of a server's archive, and keeps it within its limits. Thread-safe. */
@@ -59,27 +60,28 @@ final class FullBackups {
     boolean isDue() {
         Duration interval =
                 Collections.min(List.of(INTERVAL_MAX, settings.retention().dividedBy(CHAINS)));
-        return files.catalog()
-                .findChain(_ -> true)
-                .filter(chain -> !chain.segments().isEmpty())
-                .filter(
-                        chain ->
-                                clock.instant().isAfter(chain.full().time().plus(interval))
-                                        || chain.segments().stream()
-                                                        .filter(
-                                                                file ->
-                                                                        file.after()
-                                                                                >= chain.full()
-                                                                                        .last())
-                                                        .mapToLong(ArchiveFile::sizeBytes)
-                                                        .sum()
-                                                > settings.sizeBytesMax() / CHAINS)
-                .isPresent();
+        Catalog catalog = files.catalog();
+        Optional<Catalog.Chain> chain =
+                catalog.findChain(_ -> true).filter(one -> !one.segments().isEmpty());
+        if (chain.isEmpty()) {
+            return false;
+        }
+        ArchiveFile full = chain.get().full();
+        ArchiveTimes times = catalog.times();
+        long changedBytes =
+                chain.get().segments().stream()
+                        .filter(file -> file.after() >= full.last())
+                        .mapToLong(ArchiveFile::sizeBytes)
+                        .sum();
+        return times.olderThan(interval).test(full)
+                || times.findStepBack(full.last()).isPresent()
+                || changedBytes > settings.sizeBytesMax() / CHAINS;
     }
 
     /** Runs between the writing of a full backup and its entry into the catalog. */
     interface BeforeAdding {
-        void run(Revision revision) throws IOException, InterruptedException;
+        /** Returns the time for its name, given the clock's. */
+        Instant run(Revision revision, Instant time) throws IOException, InterruptedException;
     }
 
     /** Writes and verifies a full backup. */
@@ -107,7 +109,7 @@ final class FullBackups {
                             "the new full backup",
                             Files.newInputStream(file.part()),
                             (FullBackup.Keys) _ -> {});
-            before.run(summary.revision());
+            time = before.run(summary.revision(), time);
             return files.add(file.part(), ArchiveFile.Kind.FULL, summary.revision().value(), time);
         } finally {
             taking.unlock();
@@ -125,7 +127,7 @@ final class FullBackups {
                 catalog.sizeBytes() + free.bytes(files.directory()) - reserveBytes() - neededBytes;
         files.delete(
                 catalog.planExpired(
-                        clock.instant().minus(settings.retention()),
+                        catalog.times().olderThan(settings.retention()),
                         Math.min(settings.sizeBytesMax(), roomBytes)));
     }
 

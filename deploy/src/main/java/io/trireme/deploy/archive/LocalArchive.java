@@ -34,7 +34,7 @@ final class LocalArchive {
     private FileOutputStream out;
     private ArchiveFile open;
     private Instant opened = Instant.EPOCH;
-    private Instant synced = Instant.EPOCH;
+    private final Countdown syncPause = new Countdown(SYNC_INTERVAL);
 
     LocalArchive(Path directory, long sizeBytesMax) {
         this.segmentBytes = Math.min(SEGMENT_BYTES, sizeBytesMax / 32);
@@ -65,6 +65,11 @@ final class LocalArchive {
                 }
             }
             catalog = new Catalog(files);
+            // These are about changes that never reached the disk.
+            delete(
+                    catalog.all(ArchiveFile.Kind.JUMP).stream()
+                            .filter(marker -> marker.after() >= catalog.lastRevision())
+                            .toList());
         } finally {
             lock.unlock();
         }
@@ -105,8 +110,10 @@ final class LocalArchive {
         byte[] block = Block.encode(after, last, time, changes);
         lock.lock();
         try {
+            boolean jumped = markJump(time);
             if (open != null
-                    && (open.last() != after
+                    && (jumped
+                            || open.last() != after
                             || open.sizeBytes() >= segmentBytes
                             || time.isAfter(opened.plus(SEGMENT_AGE)))) {
                 closeSegment();
@@ -124,9 +131,9 @@ final class LocalArchive {
                 out.write(SegmentReader.HEADER.array());
             }
             out.write(block);
-            if (time.isAfter(synced.plus(SYNC_INTERVAL))) {
+            if (syncPause.isOver()) {
                 out.getFD().sync();
-                synced = time;
+                syncPause.restart();
             }
             var grown =
                     new ArchiveFile(
@@ -140,6 +147,19 @@ final class LocalArchive {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Records a jump from the archive's end to the time of its next data, if there is one. */
+    boolean markJump(Instant next) throws IOException {
+        Optional<ClockJump> jump =
+                catalog.findLastSegment()
+                        .filter(file -> file.last() == catalog.lastRevision())
+                        .or(catalog::findEnd)
+                        .flatMap(end -> ClockJump.find(end, next));
+        if (jump.isPresent()) {
+            mark(jump.get().marker());
+        }
+        return jump.isPresent();
     }
 
     private void closeSegment() throws IOException {

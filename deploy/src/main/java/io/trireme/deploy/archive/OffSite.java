@@ -7,7 +7,7 @@ import io.trireme.store.StoreException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -121,10 +121,14 @@ final class OffSite implements AutoCloseable {
     }
 
     /** Deletes what is too old, and what a purge has replaced. The newest chain always stays. */
-    void expire(Instant oldest, long purgeFloor) throws IOException {
-        Catalog listed = requireContinued().without(ArchiveFile::isSegment);
+    void expire(Duration retention, long purgeFloor) throws IOException {
+        Catalog present = requireContinued();
+        Catalog listed = present.without(ArchiveFile::isSegment);
         Catalog kept = listed.without(Catalog.purgedBy(purgeFloor));
-        kept = kept.without(kept.planExpired(oldest, Long.MAX_VALUE)::contains);
+        kept =
+                kept.without(
+                        kept.planExpired(present.times().olderThan(retention), Long.MAX_VALUE)
+                                ::contains);
         List<ArchiveFile> fulls = kept.all(ArchiveFile.Kind.FULL);
         if (fulls.isEmpty()) {
             return;

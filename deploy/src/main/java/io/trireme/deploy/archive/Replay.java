@@ -91,9 +91,9 @@ public final class Replay {
 
     /** Lists the older segments, which can be many, only if they may be needed. */
     private void list(RestoreTarget point) throws IOException {
+        Catalog outline = source.withoutSegments();
         long from =
-                source.withoutSegments()
-                        .findNewest(ArchiveFile.Kind.FULL)
+                outline.findNewest(ArchiveFile.Kind.FULL)
                         .filter(
                                 full ->
                                         switch (point) {
@@ -101,7 +101,16 @@ public final class Replay {
                                             case RestoreTarget.AtRevision(long revision) ->
                                                     revision >= full.last();
                                             case RestoreTarget.AtTime(Instant time) ->
-                                                    !time.isBefore(full.time());
+                                                    !time.isBefore(full.time())
+                                                            && outline
+                                                                    .all(ArchiveFile.Kind.JUMP)
+                                                                    .stream()
+                                                                    .noneMatch(
+                                                                            marker ->
+                                                                                    ClockJump.of(
+                                                                                                    marker)
+                                                                                            .length()
+                                                                                            .isNegative());
                                         })
                         .map(ArchiveFile::last)
                         .orElse(0L);
@@ -215,12 +224,37 @@ public final class Replay {
     }
 
     private long revisionAt(Instant time) throws IOException {
-        Predicate<ArchiveFile> earlier = file -> !file.time().isAfter(time);
+        List<ArchiveTimes.Period> periods = catalog.times().periodsAt(time);
+        if (periods.size() == 1 && !periods.getFirst().doubtful()) {
+            return revisionAt(time, periods.getFirst());
+        }
+        var options = new ArrayList<String>();
+        for (ArchiveTimes.Period period : periods) {
+            options.add(
+                    "--to-revision "
+                            + revisionAt(time, period)
+                            + (period.doubtful() ? " (by the clock that seems wrong)" : ""));
+        }
+        throw new ConfigException(
+                "%s cannot be placed, because a server's clock was set back. Changes have that time at %s. `trireme history` shows the revision of each change"
+                        .formatted(time, String.join(" and at ", options)));
+    }
+
+    private long revisionAt(Instant time, ArchiveTimes.Period period) throws IOException {
+        Predicate<ArchiveFile> earlier = period.upTo(time);
         Catalog.Chain chain =
                 catalog.findChain(earlier)
-                        .filter(found -> !found.end().time().isBefore(time))
-                        .orElseThrow(() -> outside(time.toString(), earlier))
-                        .until(earlier.negate());
+                        .map(
+                                found ->
+                                        found.until(
+                                                file ->
+                                                        file.last() >= period.last()
+                                                                || !earlier.test(file)))
+                        .filter(
+                                found ->
+                                        found.end().last() > period.after()
+                                                && !found.end().time().isBefore(time))
+                        .orElseThrow(() -> outside(time.toString(), earlier));
         if (chain.segments().isEmpty()) {
             return chain.full().last();
         }
@@ -228,7 +262,11 @@ public final class Replay {
             requireKeys(chain.end().last(), chain.end().last());
             var _ = readSecrets(chain.end().last());
         }
-        return Math.max(chain.full().last(), newReplay().lastRevisionAt(chain.end(), time));
+        List<ArchiveFile> segments = chain.segments();
+        ArchiveFile previous =
+                segments.size() > 1 ? segments.get(segments.size() - 2) : chain.full();
+        Instant since = previous.last() > period.after() ? previous.time() : period.from();
+        return Math.max(chain.full().last(), newReplay().lastRevisionAt(chain.end(), since, time));
     }
 
     /** Names the nearest point before the one asked for, or else the first after it. */

@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -88,6 +89,9 @@ final class Transfer {
             takeFullFrom(marker.get().last());
             return Outcome.IDLE;
         }
+        if (end.isPresent()) {
+            sendJump(end.get(), full.get().time(), key);
+        }
         sendKeys(own, full.get().last(), full.get(), key);
         copy(full.get(), full.get(), key);
         return end.isPresent() ? Outcome.GAP : Outcome.MORE;
@@ -116,6 +120,7 @@ final class Transfer {
                         last.last(),
                         last.time(),
                         bytes.length);
+        sendJump(end, blocks.getFirst().time(), key);
         sendKeys(own, end.last() + 1, file, key);
         remote.upload(file, key, () -> new ByteArrayInputStream(bytes));
         return last.last() >= segments.getLast().last() ? Outcome.CAUGHT_UP : Outcome.MORE;
@@ -132,7 +137,10 @@ final class Transfer {
                     if (blocks.isEmpty()
                             ? block.last() > after
                             : block.after() == blocks.getLast().last()) {
-                        if (out.size() >= SEGMENT_BYTES) {
+                        if (out.size() >= SEGMENT_BYTES
+                                || (!blocks.isEmpty()
+                                        && ClockJump.isJump(
+                                                blocks.getLast().time(), block.time()))) {
                             return blocks;
                         }
                         out.write(reader.stored());
@@ -191,6 +199,14 @@ final class Transfer {
         }
     }
 
+    /** The off-site archive has jumps of its own, since the uploaders' clocks may differ. */
+    private void sendJump(ArchiveFile end, Instant next, RecoveryKey key) throws IOException {
+        Optional<ClockJump> jump = ClockJump.find(end, next);
+        if (jump.isPresent()) {
+            remote.mark(jump.get().marker(), key);
+        }
+    }
+
     private void sendSecrets(ArchiveFile own, long from, RecoveryKey key) throws IOException {
         if (!secretsSent.equals(Optional.of(own))) {
             var copy = new ArchiveFile(own.kind(), from, from, own.time(), own.sizeBytes());
@@ -213,7 +229,13 @@ final class Transfer {
             return false;
         }
         long sent = chain.get().full().last();
-        long earliest = marker.get().last();
+        // Before a jump, the times there may be another clock's.
+        long earliest =
+                Math.max(
+                        marker.get().last(),
+                        there.findNewest(ArchiveFile.Kind.JUMP)
+                                .map(jump -> jump.after() + 1)
+                                .orElse(0L));
         List<ArchiveFile> newer =
                 parts.files().catalog().all(ArchiveFile.Kind.FULL).stream()
                         .filter(file -> file.last() > sent && file.last() >= earliest)

@@ -116,7 +116,7 @@ final class Uploader implements AutoCloseable {
         boolean mine = turn.isMine();
         return new ArchiveStatus.OffSite(
                 mine,
-                newest.filter(_ -> mine).map(ArchiveFile::time),
+                newest.filter(file -> mine && hasReliableTime(file)).map(ArchiveFile::time),
                 mine ? problem() : "",
                 lastGap,
                 rehearsal.findLast(),
@@ -130,6 +130,12 @@ final class Uploader implements AutoCloseable {
                 .flatMap(
                         origin ->
                                 origin.findWarning("the off-site archive", parts.clock.instant()));
+    }
+
+    /** A time from before a step back of the clock would make the off-site copy seem newer. */
+    private boolean hasReliableTime(ArchiveFile file) {
+        return !ClockJump.isBack(file.time(), parts.clock.instant())
+                && parts.files.catalog().times().findStepBack(file.last()).isEmpty();
     }
 
     private String problem() {
@@ -253,7 +259,7 @@ final class Uploader implements AutoCloseable {
             return;
         }
         if (sent || floor > purged || expiry.isOver()) {
-            held.remote().expire(parts.clock.instant().minus(settings.offSiteRetention()), floor);
+            held.remote().expire(settings.offSiteRetention(), floor);
             expiry.restart();
             purged = floor;
         }

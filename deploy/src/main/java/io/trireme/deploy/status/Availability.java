@@ -73,7 +73,9 @@ public record Availability(
                                         "newest off-site change: "
                                                 + (age.isNumber()
                                                         ? Math.round(age.asDouble()) + " s ago"
-                                                        : "none")));
+                                                        : offSite.get().hasNonNull("last")
+                                                                ? "unknown"
+                                                                : "none")));
         operation
                 .filter(one -> one.path("active").asBoolean(false))
                 .ifPresent(

@@ -9,7 +9,6 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -170,11 +169,7 @@ record ClusterDocument(
                 .put(
                         "ageSeconds",
                         Times.seconds(
-                                time.map(
-                                        last ->
-                                                last.isAfter(view.time())
-                                                        ? Duration.ZERO
-                                                        : Duration.between(last, view.time()))));
+                                time.flatMap(last -> ArchiveStatus.findAge(last, view.time()))));
     }
 
     private void writes(ObjectNode into) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
@@ -42,17 +43,19 @@ final class CatalogTest {
 
     @Test
     void retentionKeepsTheFullBackupBeforeItsStartAndTheSegmentAcrossIt() {
-        assertEquals(List.of(), THREE.planExpired(Instant.ofEpochSecond(19), Long.MAX_VALUE));
+        assertEquals(
+                List.of(),
+                THREE.planExpired(THREE.times().olderThan(Duration.ofSeconds(16)), Long.MAX_VALUE));
         assertEquals(
                 List.of(full(10), changes(10, 15)),
-                THREE.planExpired(Instant.ofEpochSecond(29), Long.MAX_VALUE));
+                THREE.planExpired(THREE.times().olderThan(Duration.ofSeconds(6)), Long.MAX_VALUE));
     }
 
     @Test
     void sizeLimitDropsOldChainsButNeverTheNewest() {
-        assertEquals(List.of(full(10), changes(10, 15)), THREE.planExpired(Instant.EPOCH, 230));
+        assertEquals(List.of(full(10), changes(10, 15)), THREE.planExpired(_ -> false, 230));
         assertEquals(
                 List.of(full(30), changes(30, 35)),
-                THREE.without(THREE.planExpired(Instant.EPOCH, 0)::contains).files());
+                THREE.without(THREE.planExpired(_ -> false, 0)::contains).files());
     }
 }

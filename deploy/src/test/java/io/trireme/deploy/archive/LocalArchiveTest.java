@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -207,27 +206,15 @@ final class LocalArchiveTest {
 
     @Test
     void oldChainsExpire() throws IOException, InterruptedException {
-        try (var server = new TestArchive(directory).start()) {
-            for (int hours = 7; hours <= 35; hours += 7) {
-                server.put("/k", "at " + server.ahead.toHours());
+        try (var server = new TestArchive(directory, "--archive-retention=150s").start()) {
+            for (int minutes = 1; minutes <= 5; minutes++) {
+                server.ahead = Duration.ofMinutes(minutes);
+                String full = "full-%019d".formatted(server.put("/k", "at " + minutes).value());
                 server.values("/k");
-                Instant due = Instant.now().plus(Duration.ofHours(hours)).minusSeconds(1);
-                server.ahead = Duration.ofHours(hours);
-                TestArchive.await(
-                        () ->
-                                TestArchive.files(server.directory(), "full-").stream()
-                                        .anyMatch(
-                                                file ->
-                                                        ArchiveFile.parse(
-                                                                        file.getFileName()
-                                                                                .toString(),
-                                                                        0)
-                                                                .orElseThrow()
-                                                                .time()
-                                                                .isAfter(due)));
+                TestArchive.await(() -> !TestArchive.files(server.directory(), full).isEmpty());
             }
-            TestArchive.await(() -> TestArchive.files(server.directory(), "full-").size() == 5);
-            assertEquals(List.of("at 7", "at 14", "at 21", "at 28"), server.values("/k"));
+            TestArchive.await(() -> TestArchive.files(server.directory(), "full-").size() == 4);
+            assertEquals(List.of("at 3", "at 4", "at 5"), server.values("/k"));
         }
     }
 }
