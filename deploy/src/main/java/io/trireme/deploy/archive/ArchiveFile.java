@@ -24,7 +24,7 @@ record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeByte
                     .withZone(ZoneOffset.UTC);
     private static final Pattern NAME =
             Pattern.compile(
-                    "(changes|full|jump|key|secrets)-(\\d{19})-(\\d{19})-([\\dT.]{19}Z)(?:-([0-9a-f]{1,16}))?");
+                    "(changes|full|jump|key|secrets|unsealed)-(\\d{19})-(\\d{19})-([\\dT.]{19}Z)(?:-([0-9a-f]{1,16}))?");
 
     enum Kind {
         FULL,
@@ -39,7 +39,9 @@ record ArchiveFile(Kind kind, long after, long last, Instant time, long sizeByte
          */
         KEY,
         /** A marker of a {@link ClockJump} after this revision. The label is the time before it. */
-        JUMP
+        JUMP,
+        /** A marker, never off site: the secrets for the revisions from this one on are missing. */
+        UNSEALED
     }
 
     ArchiveFile {

@@ -218,7 +218,7 @@ record Catalog(List<ArchiveFile> files) {
                     case SECRETS -> file.after() < secrets;
                     case KEY -> file.after() < key;
                     case JUMP -> file.after() < full.last();
-                    case OPEN -> false;
+                    case OPEN, UNSEALED -> false;
                 };
     }
 

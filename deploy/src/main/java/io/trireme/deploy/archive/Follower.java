@@ -209,9 +209,14 @@ final class Follower {
                 changes.add(archived(event, now));
             }
         }
-        if (changes.stream().anyMatch(one -> one.change().key().startsWith(PastKeys.PREFIX))) {
-            // A restore needs a new encryption key as soon as the changes that use it.
-            resealLater();
+        if (changes.stream()
+                .map(one -> one.change().key())
+                .anyMatch(
+                        key ->
+                                key.startsWith(PastKeys.PREFIX)
+                                        || key.startsWith(StoreKey.PREFIX))) {
+            // These changes follow a new key or ask for the present ones.
+            sealer.readAgain();
         }
         add(changes, progress.value(), now);
         if (!events.isEmpty() && events.size() < BACKLOG_EVENTS) {
@@ -278,7 +283,7 @@ final class Follower {
         }
     }
 
-    private void checkKeys() {
+    private void checkKeys() throws IOException {
         keysCheckedNanos = System.nanoTime();
         flushSoon |= sealer.sealIfChanged(seen);
     }
@@ -331,10 +336,8 @@ final class Follower {
                                     && before.filter(end -> end.time().isAfter(time)).isEmpty();
                     return fits ? time : period.until();
                 });
-        resealLater();
-    }
+        // A full backup also replaces secrets that are damaged.
 
-    private void resealLater() {
         lock.lock();
         try {
             sealer.invalidate();

@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
@@ -26,12 +27,27 @@ import java.util.stream.Stream;
 final class Sealer {
     private static final Logger log = LoggerFactory.getLogger(Sealer.class);
 
+    private static final int ATTEMPTS_MAX = 3;
+
+    /**
+     * The newest sealed content.
+     *
+     * @param since a revision from which on the archive has it
+     */
+    record Content(String digest, long since) {}
+
     private final ServerConfig config;
     private final LocalArchive files;
     private final InstantSource clock;
 
     /** The first revision that the sealed files are not known to serve. */
     private long unchecked;
+
+    /** Metadata misses some changes, such as a file that has become readable. */
+    private final Countdown reading = new Countdown(Duration.ofMinutes(1));
+
+    private String stamp = "";
+    private volatile Optional<Content> content = Optional.empty();
 
     private Optional<ArchiveFile> sealed = Optional.empty();
     private volatile Optional<RecoveryKey> key = Optional.empty();
@@ -72,23 +88,40 @@ final class Sealer {
                         .toList());
     }
 
+    Optional<Content> findContent() {
+        return content;
+    }
+
+    /** Has the next check read the files, even if their metadata is unchanged. */
+    void readAgain() {
+        reading.finish();
+    }
+
     /** Why the present keys are not sealed; empty if they are. */
     String problem() {
         return problem;
     }
 
     /** Prepares for the changes that follow a file. */
-    void resumeAfter(ArchiveFile end) {
+    void resumeAfter(ArchiveFile end) throws IOException {
         long first = end.isSegment() ? end.last() + 1 : end.last();
-        unchecked = problem.isEmpty() ? first : Math.min(unchecked, first);
+        unchecked =
+                Math.min(
+                        first,
+                        files.catalog()
+                                .findNewest(ArchiveFile.Kind.UNSEALED)
+                                .map(ArchiveFile::last)
+                                .orElse(first));
         sealed =
                 sealed.filter(
                         file -> file.last() <= first && files.catalog().files().contains(file));
+        readAgain();
         var _ = sealIfChanged(end.last());
     }
 
     /** Has the next check seal even if nothing has changed. */
     void invalidate() {
+        readAgain();
         sealed = Optional.empty();
     }
 
@@ -97,21 +130,19 @@ final class Sealer {
      *
      * @param seen the newest revision that the caller has
      */
-    boolean sealIfChanged(long seen) {
+    boolean sealIfChanged(long seen) throws IOException {
         try {
-            Optional<RecoveryKey> present = RecoveryKeys.findCurrent(config.pkiDir());
-            boolean due = present.isPresent() && (sealed.isEmpty() || !present.equals(key));
-            if (due) {
-                seal(present.get());
+            boolean changed = false;
+            // A rotation replaces several files, and a reading in between may mix old and new ones.
+            for (int attempt = 0; attempt < ATTEMPTS_MAX && needsReading(); attempt++) {
+                changed |= readAndSeal();
             }
-            key = present;
-            present.ifPresent(used::add);
             problem = "";
-            if (present.isPresent()) {
+            if (key.isPresent()) {
                 unchecked = seen + 1;
             }
-            return due;
-        } catch (IOException | ConfigException e) {
+            return changed;
+        } catch (IOException | RuntimeException e) {
             if (problem.isEmpty()) {
                 log.atWarn()
                         .addKeyValue("reason", e.toString())
@@ -121,8 +152,46 @@ final class Sealer {
                     "the keys cannot be sealed: "
                             + (e instanceof ConfigException ? e.getMessage() : e);
             invalidate();
+            if (files.catalog().findNewest(ArchiveFile.Kind.UNSEALED).isEmpty()) {
+                files.mark(
+                        new ArchiveFile(
+                                ArchiveFile.Kind.UNSEALED,
+                                unchecked,
+                                unchecked,
+                                clock.instant(),
+                                0));
+            }
             return false;
         }
+    }
+
+    private boolean needsReading() {
+        String before = stamp;
+        stamp = RestorePoint.stamp(config);
+        return !stamp.equals(before) || reading.isOver();
+    }
+
+    private boolean readAndSeal() throws IOException {
+        reading.restart();
+        Optional<RecoveryKey> present = RecoveryKeys.findCurrent(config.pkiDir());
+        boolean due = false;
+        if (present.isPresent()) {
+            String digest = RestorePoint.digest(config);
+            boolean same =
+                    present.equals(key) && content.map(Content::digest).equals(Optional.of(digest));
+            due = !same || sealed.isEmpty();
+            if (due) {
+                seal(present.get());
+            }
+            if (!same) {
+                content = Optional.of(new Content(digest, unchecked));
+            }
+            used.add(present.get());
+        } else {
+            content = Optional.empty();
+        }
+        key = present;
+        return due;
     }
 
     private void seal(RecoveryKey present) throws IOException {
@@ -147,6 +216,7 @@ final class Sealer {
                             0,
                             present.id()));
         }
+        files.delete(files.catalog().all(ArchiveFile.Kind.UNSEALED));
         sealed = Optional.of(file);
     }
 }

@@ -19,8 +19,10 @@ import java.util.Optional;
 
 /** A key of the store through which the servers' archives coordinate. Its writes pass the quota. */
 record StoreKey(Store store, Bytes key) {
+    static final Bytes PREFIX = Bytes.utf8("/trireme/archive/");
+
     StoreKey(Store store, String name) {
-        this(store, Bytes.utf8("/trireme/archive/" + name));
+        this(store, Bytes.utf8(PREFIX.toUtf8() + name));
     }
 
     /** As this member has it, which needs no quorum. */

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +110,62 @@ final class KeyChangeTest {
             RecoveryKey.generate().write(b.recoveryKey());
 
             TestArchive.await(() -> warning.get().orElse("").contains("b: " + b.key().id()));
+        }
+    }
+
+    private String restoredFile(TestArchive server, Path archive, RestoreTarget target, String name)
+            throws IOException {
+        Path pkiDir = Files.createTempDirectory(site.root(), "pki");
+        RestorePoint.read(site.replay(archive, target, server.key()), RecoveryKeys.of(server.key()))
+                .installSecrets(pkiDir);
+        return Files.readString(pkiDir.resolve(name));
+    }
+
+    @Test
+    void eachMomentRestoresWithItsOwnKeysAlsoIfTheyChangedDuringAnOutage()
+            throws IOException, InterruptedException {
+        try (var server = site.server("a", new InMemoryStore()).start()) {
+            var moments = new TreeMap<String, RestoreTarget>();
+            TestSite.upload(server, "before");
+            Path away = Files.move(site.directory(), site.root().resolve("away"));
+            for (String key : List.of("old", "old and new", "new alone")) {
+                Files.writeString(server.config.pkiDir().resolve("sa.pub"), key);
+                moments.put(key, new RestoreTarget.AtRevision(server.put("/k", key).value()));
+                server.values("/k");
+            }
+            Files.move(away, site.directory());
+            TestSite.upload(server, "after");
+
+            for (var moment : moments.entrySet()) {
+                for (Path archive : List.of(site.directory(), server.directory())) {
+                    assertEquals(
+                            moment.getKey(),
+                            restoredFile(server, archive, moment.getValue(), "sa.pub"));
+                }
+            }
+        }
+    }
+
+    @Test
+    void changesWaitWhileTheirKeysCannotBeSealed() throws IOException, InterruptedException {
+        try (var server = site.server("a", new InMemoryStore()).start()) {
+            TestSite.upload(server, "before");
+            Path file = Files.createDirectory(server.config.pkiDir().resolve("sa.pub"));
+            var during = new RestoreTarget.AtRevision(server.put("/k", "during").value());
+            assertEquals(List.of("before", "during"), server.values("/k"));
+            TestArchive.await(
+                    () ->
+                            server.warnings()
+                                    .contains(
+                                            "upload of memory is failing: the keys cannot be sealed"));
+            assertEquals("before", site.restore(TestSite.LATEST, server.key()));
+
+            server.stop();
+            Files.delete(file);
+            Files.writeString(file, "repaired");
+            TestSite.upload(server.start(), "after");
+
+            assertEquals("repaired", restoredFile(server, site.directory(), during, "sa.pub"));
         }
     }
 }

@@ -53,7 +53,7 @@ final class TestArchive implements AutoCloseable {
                         Files.createDirectories(directory).resolve("server.yaml"),
                         """
                 name: memory
-                cluster-id: test
+                cluster-id: memory
                 data-dir: %1$s/data
                 pki-dir: %1$s/pki
                 members: {memory: "127.0.0.1:2380"}
