@@ -211,8 +211,7 @@ final class ArchiveIT {
         return command.out + "\n" + command.err;
     }
 
-    private record Server(ControlPlane plane, HttpClient http, String address)
-            implements AutoCloseable {
+    record Server(ControlPlane plane, HttpClient http, String address) implements AutoCloseable {
         static Server start(LocalCluster cluster) throws IOException {
             cluster.processes().register("server-1", ProcessHandle.current());
             var admin = cluster.admin();

@@ -57,7 +57,7 @@ record SealedSecrets(
                 config.backups().clusterSettings(),
                 Optional.of(ConfiguredFiles.read(config)),
                 ClusterPki.addedNames(config),
-                RecoveryKeys.retired(config.pkiDir()).ids());
+                RecoveryKeys.retiredIds(config.pkiDir()));
     }
 
     /** The metadata of the files that {@link #of} reads. */

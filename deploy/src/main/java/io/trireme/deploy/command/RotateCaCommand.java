@@ -29,6 +29,7 @@ final class RotateCaCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @ParentCommand private CertificatesCommand parent;
     @Mixin private OperationOptions operation;
+    @Mixin private UnarchivedOption unarchived;
 
     @Option(
             names = "--finish",
@@ -45,7 +46,7 @@ final class RotateCaCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         RunningCluster cluster = parent.cluster();
-        var parameters = new TreeMap<String, String>();
+        var parameters = new TreeMap<>(unarchived.parameters());
         if (force) {
             parameters.put(RotationPlans.FORCE, "true");
         }
@@ -61,7 +62,7 @@ final class RotateCaCommand implements Callable<Integer> {
             Thread.sleep(RotationReport.RECORDING_DELAY);
             print(
                     List.of(
-                            "Give users new kubeconfigs, and restart pods that read their token only once. Then run `%s`."
+                            "Give users new kubeconfigs. Restart the DaemonSets of CNI plugins, and pods that read their token only once. Then run `%s`."
                                     .formatted(cluster.hint("certificates rotate-ca --finish"))));
         }
         return exitCode;

@@ -4,6 +4,9 @@ import io.trireme.deploy.encryption.SecretsRoutes;
 import io.trireme.deploy.encryption.SecretsStatus;
 import io.trireme.deploy.encryption.SecretsStatus.Progress;
 import io.trireme.deploy.pki.EncryptionKey;
+import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.deploy.rotation.RecoveryKeyRotation;
 import io.trireme.deploy.status.ServerStatus;
 import io.trireme.deploy.status.StatusReader;
 import io.trireme.store.ClusterVersion;
@@ -18,13 +21,16 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Encryption at rest. The servers do the work, so the command can be stopped at any time. */
 @Command(
         name = "secrets",
-        description = "Shows and rotates the encryption of Secrets at rest.",
+        description =
+                "Shows and rotates the encryption of Secrets at rest, and replaces the recovery key.",
         mixinStandardHelpOptions = true)
 public final class SecretsCommand implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -72,6 +78,7 @@ public final class SecretsCommand implements Runnable {
                             description =
                                     "afterwards delete all history from the archive, which otherwise keeps the old values until it expires")
                     boolean purgeArchive,
+            @Mixin UnarchivedOption unarchived,
             @Mixin WaitOption wait,
             @Mixin ReportFormat output,
             @Mixin TimeoutOption timeout)
@@ -84,7 +91,11 @@ public final class SecretsCommand implements Runnable {
             }
             String keyId = newKey || before.needsKey() ? distributeKey(reader, servers) : "";
             long generation =
-                    reader.call(responding(servers).getFirst(), "POST", SecretsRoutes.ROTATE, keyId)
+                    reader.call(
+                                    responding(servers).getFirst(),
+                                    "POST",
+                                    SecretsRoutes.ROTATE + unarchived.query(),
+                                    keyId)
                             .required("generation")
                             .asLong();
             progress("Rotation " + generation + " has begun.");
@@ -98,6 +109,25 @@ public final class SecretsCommand implements Runnable {
             print(after, output);
             return 0;
         }
+    }
+
+    @Command(
+            name = "rotate-recovery-key",
+            description = {
+                "Replaces recovery.key on all servers, and says which key opens what.",
+                "The old key is kept, because earlier backups need it. Nothing restarts."
+            },
+            mixinStandardHelpOptions = true)
+    int rotateRecoveryKey(@Mixin OperationOptions operation, @Mixin UnarchivedOption unarchived)
+            throws IOException, InterruptedException {
+        Path pkiDir = AdminEndpoint.of(cluster).pkiDir();
+        Optional<RecoveryKey> old = RecoveryKeys.findCurrent(pkiDir);
+        int exitCode = operation.run(cluster, RecoveryKeyRotation.KIND, unarchived.parameters());
+        // Also after a failure, because the operator needs a key that is in use anywhere.
+        if (!RecoveryKeys.findCurrent(pkiDir).equals(old)) {
+            SecretsText.printRecoveryKeys(spec.commandLine().getOut(), pkiDir, cluster::hint);
+        }
+        return exitCode;
     }
 
     /** A key that reaches only some servers stays unused. */

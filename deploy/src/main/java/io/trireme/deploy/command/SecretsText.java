@@ -1,11 +1,18 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.encryption.SecretsStatus;
+import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.deploy.status.StatusTable;
 
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** The text of {@code trireme secrets status}. */
 final class SecretsText {
@@ -39,6 +46,41 @@ final class SecretsText {
         status.undecryptable()
                 .forEach(key -> out.println("Warning: the last rotation could not decrypt " + key));
         status.warnings().forEach(warning -> out.println("Warning: " + warning + "."));
+        out.flush();
+    }
+
+    /** Says which key opens what after a rotation, and what to do next. */
+    static void printRecoveryKeys(PrintWriter out, Path pkiDir, UnaryOperator<String> hint)
+            throws IOException {
+        Path file = RecoveryKey.file(pkiDir);
+        var rows = new ArrayList<List<String>>();
+        rows.add(List.of("KEY", "OPENS BACKUPS AND CHANGES", "FILE"));
+        rows.add(List.of(RecoveryKey.read(file).id(), "from now on", file.toString()));
+        for (String id : RecoveryKeys.retiredIds(pkiDir)) {
+            Path retired = RecoveryKeys.retiredFile(pkiDir, id);
+            rows.add(
+                    List.of(
+                            id,
+                            "until "
+                                    + Files.getLastModifiedTime(retired)
+                                            .toInstant()
+                                            .truncatedTo(ChronoUnit.SECONDS),
+                            retired.toString()));
+        }
+        out.printf(
+                """
+
+    %s
+    Copy %s to a safe place off this machine now.
+    Keep the old key while its backups exist; a restore takes --recovery-key once for each key.
+    If someone had the old key and a backup, they have the CA keys and all Secrets. Then run:
+      %s
+      %s
+    """,
+                StatusTable.table(rows),
+                file,
+                hint.apply("secrets rotate --new-key --purge-archive"),
+                hint.apply("certificates rotate-ca"));
         out.flush();
     }
 

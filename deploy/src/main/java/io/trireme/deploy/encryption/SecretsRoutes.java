@@ -10,18 +10,23 @@ import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.EncryptionKey;
+import io.trireme.deploy.pki.KeyArchive;
 import io.trireme.store.Consistency;
 
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * The routes of {@code trireme secrets}, guarded by RBAC as non-resource paths. None returns a key.
  */
-public record SecretsRoutes(Encryption encryption) {
+public record SecretsRoutes(Encryption encryption, KeyArchive archive) {
+    /** Below the timeout of the command's requests. */
+    private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(20);
+
     /** GET returns the {@link SecretsStatus}. */
     public static final String STATUS = "/trireme/v1/secrets";
 
@@ -40,7 +45,7 @@ public record SecretsRoutes(Encryption encryption) {
                 };
     }
 
-    private ApiReply handle(ApiRequest request) {
+    private ApiReply handle(ApiRequest request) throws InterruptedException {
         if (!request.method().equals(request.path().equals(STATUS) ? "GET" : "POST")) {
             throw new ApiStatusException(ApiStatus.methodNotAllowed());
         }
@@ -48,7 +53,7 @@ public record SecretsRoutes(Encryption encryption) {
         try {
             Object document =
                     switch (request.path()) {
-                        case ROTATE -> Map.of("generation", encryption.rotate(keyId(body)));
+                        case ROTATE -> Map.of("generation", rotate(keyId(body), request));
                         case KEYS -> Map.of("key", addKey(body));
                         default -> encryption.status(Consistency.LINEARIZABLE);
                     };
@@ -59,6 +64,16 @@ public record SecretsRoutes(Encryption encryption) {
         } catch (ConfigException e) {
             throw new ApiStatusException(ApiStatus.bare(409, "Conflict", e.getMessage()));
         }
+    }
+
+    private long rotate(Optional<String> keyId, ApiRequest request) throws InterruptedException {
+        if (keyId.isPresent() && !request.query().flag(KeyArchive.ALLOW_UNARCHIVED)) {
+            Optional<String> failure = archive.sealKeys(ARCHIVE_LIMIT);
+            if (failure.isPresent()) {
+                throw new ConfigException(KeyArchive.rejection(failure.get()));
+            }
+        }
+        return encryption.rotate(keyId);
     }
 
     private static Optional<String> keyId(String body) {

@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -15,6 +16,8 @@ import java.util.stream.Stream;
  */
 public record RecoveryKeys(List<RecoveryKey> all) {
     public static final RecoveryKeys NONE = new RecoveryKeys(List.of());
+
+    private static final Pattern RETIRED = Pattern.compile("recovery-retired-([0-9a-f]{16})\\.key");
 
     public RecoveryKeys {
         all = all.stream().distinct().toList();
@@ -50,22 +53,26 @@ public record RecoveryKeys(List<RecoveryKey> all) {
 
     /** The keys of a pki-dir that should seal nothing new. */
     public static RecoveryKeys retired(Path pkiDir) throws IOException {
-        var files = new TreeSet<Path>();
-        if (Files.isDirectory(pkiDir)) {
-            try (var found = Files.newDirectoryStream(pkiDir, retiredName("*"))) {
-                found.forEach(files::add);
-            }
+        return read(retiredIds(pkiDir).stream().map(id -> retiredFile(pkiDir, id)).toList());
+    }
+
+    /** It opens no file, so a damaged old key cannot prevent a backup. */
+    public static List<String> retiredIds(Path pkiDir) throws IOException {
+        if (!Files.isDirectory(pkiDir)) {
+            return List.of();
         }
-        return read(List.copyOf(files));
+        try (var files = Files.list(pkiDir)) {
+            return files.map(file -> RETIRED.matcher(file.getFileName().toString()))
+                    .filter(Matcher::matches)
+                    .map(name -> name.group(1))
+                    .sorted()
+                    .toList();
+        }
     }
 
     /** The file of a retired key, whether it exists or not. */
     public static Path retiredFile(Path pkiDir, String id) {
-        return pkiDir.resolve(retiredName(id));
-    }
-
-    private static String retiredName(String id) {
-        return "recovery-retired-" + id + ".key";
+        return pkiDir.resolve("recovery-retired-" + id + ".key");
     }
 
     /** Retires the current key of a pki-dir and then replaces it. It may be repeated. */

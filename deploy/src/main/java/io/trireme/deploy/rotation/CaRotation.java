@@ -5,6 +5,7 @@ import io.trireme.api.status.ApiStatus;
 import io.trireme.api.status.ApiStatusException;
 import io.trireme.apiserver.ApiHandler;
 import io.trireme.apiserver.ApiReply;
+import io.trireme.apiserver.ApiRequest;
 import io.trireme.apiserver.HttpHeaders;
 import io.trireme.apiserver.ObjectReader;
 import io.trireme.apiserver.User;
@@ -23,7 +24,7 @@ import io.trireme.deploy.operations.OperationLoops;
 import io.trireme.deploy.operations.Plan;
 import io.trireme.deploy.operations.Task;
 import io.trireme.deploy.pki.CaBundle;
-import io.trireme.store.Members;
+import io.trireme.deploy.pki.KeyArchive;
 import io.trireme.store.Store;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -63,18 +64,13 @@ public final class CaRotation implements OperationKind, OperationLoops.Observer 
             Store store,
             CertificateRotation certificates,
             ObjectReader objects,
+            KeyArchive archive,
             Supplier<ApiClient> admin,
             InstantSource clock) {}
 
     public CaRotation(Parts parts) {
         this.parts = parts;
-        this.store =
-                new RotationStore(
-                        parts.store(),
-                        () ->
-                                parts.store().members().all().stream()
-                                        .map(Members.Member::id)
-                                        .toList());
+        this.store = RotationStore.of(parts.store());
         this.server =
                 new ServerSteps(parts.config(), store, parts.certificates()::reload, parts.clock());
         this.cluster = new ClusterSteps(parts, store);
@@ -100,7 +96,7 @@ public final class CaRotation implements OperationKind, OperationLoops.Observer 
                 throw new ConfigException(
                         "the last CA rotation awaits --finish; pass --force to replace its keys too");
             }
-            return RotationPlans.rotate(machines);
+            return RotationPlans.rotate(machines, cluster.archivesFirst(parameters));
         }
         if (!pending) {
             throw new ConfigException(
@@ -135,6 +131,7 @@ public final class CaRotation implements OperationKind, OperationLoops.Observer 
         actions.put(RotationPlans.SIGN_OLD, server::signOld);
         actions.put(RotationPlans.CHECK, server::check);
         actions.put(RotationPlans.DROP, _ -> server.drop());
+        actions.put(RotationPlans.ARCHIVE, _ -> cluster.archive());
         actions.put(RotationPlans.PUBLISH, cluster::publish);
         actions.put(RotationPlans.AWAIT_NODES, cluster::awaitNodes);
         actions.put(RotationPlans.BEGIN_COUNTING, cluster::beginCounting);
@@ -244,14 +241,10 @@ public final class CaRotation implements OperationKind, OperationLoops.Observer 
                 }
                 return JsonRoute.reply(this::report);
             }
-            if (action.isPresent()
-                    && (request.path().equals(JoinApi.SETUP)
-                            || request.path().equals(JoinApi.ADD))) {
-                throw new ApiStatusException(
-                        ApiStatus.bare(
-                                409,
-                                "Conflict",
-                                "a CA rotation is running; join the server when it has ended, with a new token"));
+            if (action.isPresent()) {
+                rejectJoin(
+                        request,
+                        "a CA rotation is running; join the server when it has ended, with a new token");
             }
             return others.handle(request, info, user);
         };
@@ -268,6 +261,12 @@ public final class CaRotation implements OperationKind, OperationLoops.Observer 
                                 && parts.certificates().verifiesOwnApi()
                         ? Optional.of(trustReply())
                         : others.find(method, path);
+    }
+
+    static void rejectJoin(ApiRequest request, String reason) {
+        if (request.path().equals(JoinApi.SETUP) || request.path().equals(JoinApi.ADD)) {
+            throw new ApiStatusException(ApiStatus.bare(409, "Conflict", reason));
+        }
     }
 
     private ApiReply.Full trustReply() {

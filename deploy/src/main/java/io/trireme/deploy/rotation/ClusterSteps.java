@@ -4,6 +4,7 @@ import io.trireme.api.text.TextFiles;
 import io.trireme.deploy.certificates.LoadedKeys;
 import io.trireme.deploy.operations.Attempt;
 import io.trireme.deploy.operations.TaskFailedException;
+import io.trireme.deploy.pki.KeyArchive;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The actions that the Raft leader runs for the whole cluster. */
@@ -23,7 +25,31 @@ record ClusterSteps(CaRotation.Parts parts, RotationStore store) {
     /** After this, the rotation goes on without a node, which the report then names. */
     private static final Duration RENEWAL_LIMIT = Duration.ofMinutes(3);
 
+    private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(30);
     private static final int NAMED_MAX = 5;
+
+    /** Whether a rotation with these parameters waits for the off-site archive. */
+    boolean archivesFirst(Map<String, String> parameters) {
+        return parts.config().backups().archive().offSite().isPresent()
+                && !parameters.containsKey(KeyArchive.ALLOW_UNARCHIVED);
+    }
+
+    void archive() throws TaskFailedException, InterruptedException {
+        Optional<String> failure = parts.archive().sealKeys(ARCHIVE_LIMIT);
+        if (failure.isPresent()) {
+            throw new TaskFailedException(KeyArchive.rejection(failure.get()));
+        }
+    }
+
+    /** A new recovery key needs a full backup, so this is repeated until the task's timeout. */
+    void awaitArchive() throws IOException, InterruptedException {
+        Optional<String> failure = parts.archive().sealKeys(ARCHIVE_LIMIT);
+        if (failure.isPresent()) {
+            throw new IOException(
+                    "all servers have the new key, but it opens nothing off site yet: %s; `trireme operation abort --force` stops waiting"
+                            .formatted(failure.get()));
+        }
+    }
 
     void publish(Attempt attempt) throws IOException, InterruptedException {
         objects(attempt)

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** The plans of {@code rotate-ca} and of {@code rotate-ca --finish}. Pure. */
+/** The plans of {@code rotate-ca}, its finish, and {@code rotate-recovery-key}. Pure. */
 public final class RotationPlans {
     public static final String KIND = "rotate-ca";
 
@@ -38,6 +38,11 @@ public final class RotationPlans {
     static final String REPLACE_TOKENS = "ca-replace-tokens";
     static final String DROP = "ca-drop";
     static final String FORGET = "ca-forget";
+    static final String ARCHIVE = "keys-archive";
+    static final String RECOVERY_PREPARE = "recovery-key-prepare";
+    static final String RECOVERY_GENERATE = "recovery-key-generate";
+    static final String RECOVERY_REPLACE = "recovery-key-replace";
+    static final String RECOVERY_AWAIT_ARCHIVE = "recovery-key-await-archive";
 
     /** An argument: the names of the servers for which the plan was made. */
     static final String SERVERS = "servers";
@@ -64,8 +69,12 @@ public final class RotationPlans {
                         .toList();
     }
 
-    static Plan rotate(ClusterState cluster) {
-        return new RotationPlans(cluster).rotate();
+    static Plan rotate(ClusterState cluster, boolean archive) {
+        return new RotationPlans(cluster).rotate(archive);
+    }
+
+    static Plan replaceRecoveryKey(ClusterState cluster, boolean archive) {
+        return new RotationPlans(cluster).replaceRecoveryKey(archive);
     }
 
     static boolean isFirstHalf(Plan plan) {
@@ -77,7 +86,7 @@ public final class RotationPlans {
     }
 
     /** An undo that must follow a whole phase belongs to the step before that phase. */
-    private Plan rotate() {
+    private Plan rotate(boolean archive) {
         forEachServer(name -> checkRunner(name).undoneBy(kubeconfig(name)));
         forEachServer(
                 name -> Step.of("check and save the keys of " + name, onServer(name, PREPARE)));
@@ -90,6 +99,9 @@ public final class RotationPlans {
                                         "trust the old and the new keys on " + name,
                                         onServer(name, TRUST_BOTH))
                                 .undoneBy(onServer(name, TRUST_OLD)));
+        if (archive) {
+            steps.add(Step.of("copy the new keys to the off-site archive", inCluster(ARCHIVE)));
+        }
         steps.add(
                 Step.of("publish both CAs to the pods", inCluster(PUBLISH))
                         .undoneBy(inCluster(AWAIT_NODES)));
@@ -143,7 +155,40 @@ public final class RotationPlans {
                 steps,
                 List.of(
                         "Every certificate and token of the old keys is rejected afterwards, also of other CAs in the bundles.",
+                        "Restart the DaemonSets of CNI plugins first: some keep a token on each node that is used only when a pod starts, so no list shows it.",
                         "Take a backup afterwards: the secrets beside older ones hold the old CAs."));
+    }
+
+    /** There is no undo, because the old key may have leaked. */
+    private Plan replaceRecoveryKey(boolean archive) {
+        forEachServer(
+                name ->
+                        Step.of(
+                                "check that " + name + " can take a new key",
+                                onServer(name, RECOVERY_PREPARE)));
+        if (archive) {
+            steps.add(Step.of("check that the off-site archive takes uploads", inCluster(ARCHIVE)));
+        }
+        steps.add(Step.of("create a new recovery key", inCluster(RECOVERY_GENERATE)));
+        forEachServer(
+                name ->
+                        Step.of(
+                                        "replace the recovery key of " + name,
+                                        onServer(name, RECOVERY_REPLACE))
+                                .withoutReturn());
+        if (archive) {
+            steps.add(
+                    Step.of(
+                            "wait until the new key opens the off-site archive",
+                            inCluster(RECOVERY_AWAIT_ARCHIVE)));
+        }
+        return new Plan(
+                RecoveryKeyRotation.KIND,
+                "rotation of the recovery key",
+                steps,
+                List.of(
+                        "Afterwards, copy recovery.key from a server's pki-dir to a safe place: later backups need it.",
+                        "The old key stays beside it, and opens the earlier backups. Nothing restarts."));
     }
 
     /** A machine without a runner declines this before anything has changed. */

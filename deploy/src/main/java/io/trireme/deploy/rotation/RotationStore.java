@@ -6,6 +6,7 @@ import io.trireme.store.Compare;
 import io.trireme.store.Consistency;
 import io.trireme.store.KeyRange;
 import io.trireme.store.KeyValue;
+import io.trireme.store.Members;
 import io.trireme.store.Operation.Put;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
@@ -25,6 +26,14 @@ import java.util.function.Supplier;
 /** The rotation's keys in the store. Each is a record as JSON, and names the rotation it is of. */
 record RotationStore(Store store, Supplier<List<String>> members) {
     private static final String PREFIX = "/trireme/rotation/";
+
+    /** Outside the prefix, because it outlasts a CA rotation. */
+    private static final String RETIRED = "/trireme/retired-recovery-keys/";
+
+    static RotationStore of(Store store) {
+        return new RotationStore(
+                store, () -> store.members().all().stream().map(Members.Member::id).toList());
+    }
 
     /** A server's public key for the {@link Envelopes} of one operation. */
     record RecipientKey(String operation, String publicKey) {}
@@ -97,6 +106,16 @@ record RotationStore(Store store, Supplier<List<String>> members) {
     Optional<Seen> findSeen(String server, String signer) {
         return find("seen/" + server, Seen.class, Consistency.SERIALIZABLE)
                 .filter(one -> one.signer().equals(signer));
+    }
+
+    /** Records that a recovery key should seal nothing new, for the servers that join later. */
+    void putRetired(String id) {
+        var _ = store.commitOverQuota(Transaction.put(Bytes.utf8(RETIRED + id), Bytes.EMPTY));
+    }
+
+    boolean isRetired(String id) {
+        var request = RangeRequest.of(Bytes.utf8(RETIRED + id)).with(Consistency.SERIALIZABLE);
+        return !((RangeOutcome.Found) store.range(request)).entries().isEmpty();
     }
 
     /** Waits until local reads see all that was committed before. */

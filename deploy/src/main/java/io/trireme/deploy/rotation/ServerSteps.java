@@ -1,11 +1,14 @@
 package io.trireme.deploy.rotation;
 
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.operations.Attempt;
 import io.trireme.deploy.operations.TaskFailedException;
 import io.trireme.deploy.pki.CaFiles;
 import io.trireme.deploy.pki.DurableFile;
 import io.trireme.deploy.pki.Envelope;
+import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.deploy.pki.SharedSecrets;
 
 import tools.jackson.core.JacksonException;
@@ -16,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -69,12 +73,26 @@ final class ServerSteps {
 
     void prepare(Attempt attempt) throws IOException {
         requireNoObstacle();
+        publishRecipient(attempt, files.read().files());
+    }
+
+    void prepareRecoveryKey(Attempt attempt) throws IOException {
+        if (!Files.isWritable(config.pkiDir())) {
+            throw new TaskFailedException(config.name() + " cannot write to " + config.pkiDir());
+        }
+        try {
+            var _ = RecoveryKeys.findCurrent(config.pkiDir());
+        } catch (ConfigException e) {
+            throw new TaskFailedException(
+                    e.getMessage() + "; move that file away on " + config.name());
+        }
+        publishRecipient(attempt, new TreeMap<>());
+    }
+
+    private void publishRecipient(Attempt attempt, SortedMap<String, String> old)
+            throws IOException {
         if (findSaved(attempt.claim().operation()).isEmpty()) {
-            var saved =
-                    new Saved(
-                            attempt.claim().operation(),
-                            files.read().files(),
-                            Envelope.Recipient.generate());
+            var saved = new Saved(attempt.claim().operation(), old, Envelope.Recipient.generate());
             DurableFile.write(savedFile(), JsonMapper.shared().writeValueAsBytes(saved), true);
         }
         Saved saved = requireSaved(attempt);
@@ -85,8 +103,25 @@ final class ServerSteps {
 
     /** Runs on the Raft leader, which keeps no copy but that in its own envelope. */
     void generate(Attempt attempt) throws IOException {
+        distribute(attempt, files.generate(clock.instant()));
+    }
+
+    void generateRecoveryKey(Attempt attempt) throws IOException {
+        distribute(
+                attempt,
+                new SharedSecrets(
+                        new TreeMap<>(
+                                Map.of(RecoveryKey.FILE_NAME, RecoveryKey.generate().text()))));
+    }
+
+    void replaceRecoveryKey(Attempt attempt) throws IOException {
+        String text = open(requireSaved(attempt)).files().get(RecoveryKey.FILE_NAME);
+        RecoveryKeys.replace(config.pkiDir(), RecoveryKey.parse(text, "the new key"));
+    }
+
+    private void distribute(Attempt attempt, SharedSecrets next) throws IOException {
         String operation = attempt.claim().operation();
-        byte[] secrets = JsonMapper.shared().writeValueAsBytes(files.generate(clock.instant()));
+        byte[] secrets = JsonMapper.shared().writeValueAsBytes(next);
         var envelopes = new TreeMap<String, Envelope>();
         for (String server : store.servers()) {
             var recipient =

@@ -20,8 +20,10 @@ import io.trireme.deploy.operations.OperationRoutes;
 import io.trireme.deploy.operations.Operations;
 import io.trireme.deploy.operations.RunnerStarter;
 import io.trireme.deploy.operations.TaskNotifier;
+import io.trireme.deploy.pki.KeyArchive;
 import io.trireme.deploy.restart.RestartKind;
 import io.trireme.deploy.rotation.CaRotation;
+import io.trireme.deploy.rotation.RecoveryKeyRotation;
 import io.trireme.deploy.status.ClusterMonitor;
 import io.trireme.deploy.upgrade.Upgrades;
 import io.trireme.store.ratis.RatisStore;
@@ -61,6 +63,7 @@ final class OperationWiring {
             ClusterMonitor monitor,
             CertificateRotation certificates,
             ScheduledBackups backups,
+            KeyArchive archive,
             Supplier<ApiClient> admin,
             InstantSource clock) {}
 
@@ -103,15 +106,21 @@ final class OperationWiring {
     }
 
     private CaRotation addRotation(List<OperationKind> kinds) {
-        var added =
-                new CaRotation(
-                        new CaRotation.Parts(
-                                parts.config(),
-                                parts.store(),
-                                parts.certificates(),
-                                parts.resources().reader(),
-                                parts.admin(),
-                                parts.clock()));
+        var shared =
+                new CaRotation.Parts(
+                        parts.config(),
+                        parts.store(),
+                        parts.certificates(),
+                        parts.resources().reader(),
+                        parts.archive(),
+                        parts.admin(),
+                        parts.clock());
+        var recoveryKey = new RecoveryKeyRotation(shared);
+        kinds.add(recoveryKey);
+        observers.add(recoveryKey);
+        routes.add(recoveryKey::before);
+        parts.monitor().extendDocuments(recoveryKey::describe);
+        var added = new CaRotation(shared);
         kinds.add(added);
         observers.add(added);
         routes.add(added::before);

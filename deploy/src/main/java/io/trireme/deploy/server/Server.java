@@ -271,6 +271,7 @@ public final class Server implements AutoCloseable {
                                 monitor,
                                 certificates,
                                 backups,
+                                archive::sealKeys,
                                 admin::join,
                                 clock),
                         runners,
@@ -279,7 +280,7 @@ public final class Server implements AutoCloseable {
                 new ExplainRoute(
                         scheduler, losses, resources.reader(), resources.authorizer(), status);
         routes = new ArchiveRoutes(archive).before(routes);
-        routes = new SecretsRoutes(encryption).before(routes);
+        routes = new SecretsRoutes(encryption, archive::sealKeys).before(routes);
         routes = new ImageSourcesRoute(resources.reader()).before(routes);
         routes = history.before(routes);
         routes = new PoolRoute(config).before(routes);

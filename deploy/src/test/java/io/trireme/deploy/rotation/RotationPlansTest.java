@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 
 final class RotationPlansTest {
-    private final Plan rotation = RotationPlans.rotate(OperationSimulation.cluster());
+    private final Plan rotation = RotationPlans.rotate(OperationSimulation.cluster(), true);
     private final Plan finish = RotationPlans.finish(OperationSimulation.cluster(), "keys");
 
     @Test
@@ -27,6 +27,28 @@ final class RotationPlansTest {
     void finishEndsFinishedOrUndoneThroughKills() throws Exception {
         assertEquals(
                 Set.of(Phase.FINISHED, Phase.UNDONE), OperationSimulation.check(finish).keySet());
+    }
+
+    @Test
+    void recoveryKeyRotationEndsFinishedOrUndoneThroughKills() throws Exception {
+        Plan plan = RotationPlans.replaceRecoveryKey(OperationSimulation.cluster(), true);
+
+        assertEquals(
+                Set.of(Phase.FINISHED, Phase.UNDONE), OperationSimulation.check(plan).keySet());
+    }
+
+    @Test
+    void newKeysAreArchivedOnceAllServersHaveThemAndBeforeAnySigns() {
+        var actions = rotation.steps().stream().map(step -> step.task().action()).toList();
+        int archive = actions.indexOf(RotationPlans.ARCHIVE);
+
+        assertTrue(actions.lastIndexOf(RotationPlans.TRUST_BOTH) < archive);
+        assertTrue(archive < actions.indexOf(RotationPlans.SIGN_NEW));
+    }
+
+    @Test
+    void finishAsksToRestartCniPlugins() {
+        assertTrue(finish.notes().stream().anyMatch(note -> note.contains("DaemonSets of CNI")));
     }
 
     @Test

@@ -23,6 +23,8 @@ import io.trireme.deploy.pki.ClusterPki;
 import io.trireme.deploy.pki.Credential;
 import io.trireme.deploy.pki.ElectionSecret;
 import io.trireme.deploy.pki.Envelope;
+import io.trireme.deploy.pki.RecoveryKey;
+import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.deploy.pki.RequestSigner;
 import io.trireme.deploy.pki.SharedSecrets;
 import io.trireme.deploy.server.TokenSigning;
@@ -229,6 +231,50 @@ final class ServerStepsTest {
         assertEquals(
                 ElectionKey.derive(firstKey, "test"),
                 ElectionKey.derive(ElectionSecret.read(pki("b")), "test"));
+    }
+
+    @Test
+    void recoveryKeyIsReplacedEverywhereAndNeverStoredInTheClear() throws Exception {
+        RecoveryKey old = RecoveryKey.read(RecoveryKey.file(template));
+        RecoveryKey stray = RecoveryKey.generate();
+        stray.write(RecoveryKey.file(pki("b")));
+        everywhere(ServerSteps::prepareRecoveryKey);
+        everywhere(ServerSteps::generateRecoveryKey);
+
+        phase(ServerSteps::replaceRecoveryKey);
+
+        RecoveryKey next = RecoveryKey.read(RecoveryKey.file(pki("a")));
+        assertEquals(List.of(next, old), RecoveryKeys.ofServer(pki("a")).all());
+        assertEquals(List.of(next, stray), RecoveryKeys.ofServer(pki("b")).all());
+        try (var backup = memory.backup()) {
+            assertFalse(
+                    new String(backup.content().readAllBytes(), UTF_8)
+                            .contains(next.text().strip()));
+        }
+    }
+
+    @Test
+    void backupFromBeforeTheFirstSignatureAcceptsBothKeysAndCanFinish() throws Exception {
+        trustBoth();
+        new CaFiles(pki("a")).readWithStaged("a").write(pki("restored"));
+        ClusterPki.openOrCreate(pki("restored"), now).issueServer("restored", List.of());
+        on("a", ServerSteps::signNew);
+
+        assertEquals(SharedSecrets.read(pki("a")), SharedSecrets.read(pki("restored")));
+        assertTrue(accepts("restored", "a") && accepts("restored", "b"));
+        assertTrue(CaBundle.awaitsFinish(pki("restored")));
+        check("restored");
+        on("restored", (steps, _) -> steps.drop());
+        assertFalse(accepts("restored", "b"));
+    }
+
+    @Test
+    void undoneRotationLeavesNoKeyInBackups() throws Exception {
+        trustBoth();
+        everywhere(ServerSteps::trustOld);
+
+        assertEquals(SharedSecrets.read(template), new CaFiles(pki("a")).readWithStaged("a"));
+        assertFalse(Files.exists(new CaFiles(pki("a")).stagedFile("a")));
     }
 
     @Test
