@@ -1,5 +1,6 @@
 package io.trireme.deploy.backup;
 
+import io.trireme.deploy.config.BackupSettings;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.EncryptionSettings;
 import io.trireme.deploy.config.ServerConfig;
@@ -34,8 +35,6 @@ import java.util.stream.Stream;
  * the sealed {@code FILE.secrets}. Every backup and restore goes through this class. Immutable.
  */
 public final class RestorePoint {
-    private static final String NO_FILES =
-            "this restore has no audit policy, audit webhook, OIDC, token, authorization or scheduler files, except those of `trireme config set`, and no --tls-san names; if the old cluster used others, set them again";
 
     private final BackupData data;
     private final Optional<SealedSecrets> secrets;
@@ -230,7 +229,7 @@ public final class RestorePoint {
     public List<String> warnings(Path pkiDir) throws IOException {
         var warnings = new ArrayList<String>();
         if (secrets.flatMap(SealedSecrets::configuredFiles).isEmpty()) {
-            warnings.add(NO_FILES);
+            warnings.add(BackupSettings.NOT_RESTORED);
         }
         files().unreadable()
                 .values()

@@ -24,13 +24,19 @@ public record BackupSettings(
         SortedMap<String, String> clusterSettings,
         SortedMap<String, String> fileSettings,
         ArchiveSettings archive) {
-    /** Settings without an archive. */
+    /** The notice of a restore without these, because its cluster starts and seems complete. */
+    public static final String NOT_RESTORED =
+            "this restore has no audit policy, audit webhook, OIDC, token, authorization or scheduler"
+                    + " files, except those of `trireme config set`, and no --tls-san names; if the old cluster used others, set them again";
+
+    /** Settings of a configuration that names no files. */
     public BackupSettings(
             Path directory,
             boolean explicit,
             Duration interval,
             int retention,
-            SortedMap<String, String> clusterSettings) {
+            SortedMap<String, String> clusterSettings,
+            ArchiveSettings archive) {
         this(
                 directory,
                 explicit,
@@ -38,7 +44,17 @@ public record BackupSettings(
                 retention,
                 clusterSettings,
                 Collections.emptySortedMap(),
-                ArchiveSettings.OFF);
+                archive);
+    }
+
+    /** Settings without an archive. */
+    public BackupSettings(
+            Path directory,
+            boolean explicit,
+            Duration interval,
+            int retention,
+            SortedMap<String, String> clusterSettings) {
+        this(directory, explicit, interval, retention, clusterSettings, ArchiveSettings.OFF);
     }
 
     private static final Duration INTERVAL_DEFAULT = Duration.ofHours(6);
