@@ -3,6 +3,7 @@ package io.trireme.deploy;
 import io.trireme.deploy.command.AddonCommand;
 import io.trireme.deploy.command.AgentCommand;
 import io.trireme.deploy.command.ArchiveCommand;
+import io.trireme.deploy.command.BackupCommand;
 import io.trireme.deploy.command.BalancerCommand;
 import io.trireme.deploy.command.CertificatesCommand;
 import io.trireme.deploy.command.ChaosCommand;
@@ -81,6 +82,7 @@ import java.util.Arrays;
             OperationCommand.class,
             SecretsCommand.class,
             ArchiveCommand.class,
+            BackupCommand.class,
             PkiCommand.class,
             CertificatesCommand.class,
             SetAddressCommand.class,

@@ -26,7 +26,8 @@ public final class ArchiveFigures {
         RATE,
         IDLE,
         HISTORY,
-        RESTORE
+        RESTORE,
+        VERIFY
     }
 
     private ArchiveFigures() {}
@@ -80,6 +81,14 @@ public final class ArchiveFigures {
                                             120,
                                             "s",
                                             LargeArchives.restoreSeconds(root, given.count("mib")));
+                            case VERIFY ->
+                                    report(
+                                            "backup verify of "
+                                                    + given.count("mib")
+                                                    + " MiB and 100,000 changes",
+                                            180,
+                                            "s",
+                                            LargeArchives.verifySeconds(root, given.count("mib")));
                         };
             } finally {
                 FileTree.delete(root);

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /** Large archives, filled through a store in this process, and the time to read them. */
 final class LargeArchives {
@@ -62,6 +63,23 @@ final class LargeArchives {
 
     /** {@code store restore} of one server from a sealed directory, on the command's own heap. */
     static double restoreSeconds(Path root, int mib) throws IOException, InterruptedException {
+        return seconds(
+                fill(root, mib),
+                "store",
+                "restore",
+                "--dir=" + root.resolve("new"),
+                "--kubeconfig=" + root.resolve("kubeconfig"),
+                "--servers=1",
+                "--port=0");
+    }
+
+    /** {@code backup verify} of the same archive, on the command's own heap. */
+    static double verifySeconds(Path root, int mib) throws IOException, InterruptedException {
+        return seconds(fill(root, mib), "backup", "verify");
+    }
+
+    /** Returns the arguments with which a command reads the archive. */
+    private static List<String> fill(Path root, int mib) throws IOException, InterruptedException {
         Path offSite = Files.createDirectory(root.resolve("off-site")).toAbsolutePath();
         ServerConfig config =
                 LocalCluster.forThisProcess(root.resolve("old"), 1)
@@ -74,6 +92,7 @@ final class LargeArchives {
             while (!store.clusterVersion().isAtLeast(ClusterVersion.ARCHIVE)) {
                 Thread.sleep(100);
             }
+            writeSecrets(encryption);
             write(store, mib * 128, 8 << 10);
             try (var archive = Archive.start(config, store, encryption, InstantSource.system())) {
                 awaitFirstUpload(archive);
@@ -89,19 +108,33 @@ final class LargeArchives {
                 }
             }
         }
+        return List.of(
+                offSite.toString(),
+                "--recovery-key=" + RecoveryKey.file(config.pkiDir()),
+                "--work=" + root);
+    }
+
+    /** Adds 1,000 encrypted values of 1 KiB. */
+    private static void writeSecrets(Encryption encryption) {
+        encryption.start();
+        for (int i = 0; i < 1_000; i++) {
+            encryption
+                    .store()
+                    .commit(
+                            Transaction.put(
+                                    Bytes.utf8("/registry/core/secrets/default/secret-" + i),
+                                    Bytes.utf8("s".repeat(1 << 10))));
+        }
+    }
+
+    private static double seconds(List<String> archive, String... command)
+            throws IOException, InterruptedException {
         long start = System.nanoTime();
         var result =
                 TriremeScript.require()
                         .run(
-                                "store",
-                                "restore",
-                                offSite.toString(),
-                                "--recovery-key=" + RecoveryKey.file(config.pkiDir()),
-                                "--work=" + root,
-                                "--dir=" + root.resolve("new"),
-                                "--kubeconfig=" + root.resolve("kubeconfig"),
-                                "--servers=1",
-                                "--port=0");
+                                Stream.concat(Stream.of(command), archive.stream())
+                                        .toArray(String[]::new));
         System.err.println(result.requireSuccess().out());
         return (double) (System.nanoTime() - start) / 1e9;
     }

@@ -225,8 +225,8 @@ public final class RestorePoint {
         return drill ? Drill.SETTINGS : Set.of();
     }
 
-    /** The sentences that an operator should read before a restore into a pki-dir. */
-    public List<String> warnings(Path pkiDir) throws IOException {
+    /** The sentences on the settings that this restore point lacks. */
+    public List<String> omissions() {
         var warnings = new ArrayList<String>();
         if (secrets.flatMap(SealedSecrets::configuredFiles).isEmpty()) {
             warnings.add(BackupSettings.NOT_RESTORED);
@@ -237,6 +237,12 @@ public final class RestorePoint {
                         why ->
                                 warnings.add(
                                         "the backup lacks a file, so set its key again: " + why));
+        return warnings;
+    }
+
+    /** The sentences that an operator should read before a restore into a pki-dir. */
+    public List<String> warnings(Path pkiDir) throws IOException {
+        var warnings = new ArrayList<>(omissions());
         if (drill) {
             warnings.add(
                     "a drill leaves out the Nodes, the --tls-san names, and "

@@ -99,6 +99,10 @@ final class ClusterOptions {
                                 "trireme.launcher", home.resolve("trireme").toString())));
     }
 
+    boolean isGiven() {
+        return folder != null || kubeconfig != null;
+    }
+
     private boolean isLocal() {
         return folder != null || Files.exists(place().folder());
     }

@@ -7,7 +7,6 @@ import io.trireme.deploy.archive.RestoreTarget;
 import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.store.backup.BackupFileException;
 
@@ -17,7 +16,6 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -110,21 +108,14 @@ final class RestoreSource {
                 };
         RestoreTarget point = point(progress);
 
-        Path directory = Files.createTempDirectory(workParent(), "trireme-restore-");
-        var cleanup = Thread.ofPlatform().unstarted(() -> delete(directory));
-        Runtime.getRuntime().addShutdownHook(cleanup);
-        try {
+        try (var scratch = ScratchDirectory.create(work, spec.commandLine().getErr())) {
             RestorePoint read;
             try (var source = ArchiveSource.open(ArchiveUrl.parse(from), progress)) {
-                var replay = new Replay(source, keys, directory, progress);
+                var replay = new Replay(source, keys, scratch.path(), progress);
                 Path backup = replay.to(point);
                 read = RestorePoint.read(backup, keys, replay.findNewestKeyId());
             }
             return restore.run(read);
-
-        } finally {
-            delete(directory);
-            Runtime.getRuntime().removeShutdownHook(cleanup);
         }
     }
 
@@ -147,22 +138,5 @@ final class RestoreSource {
                         .formatted(
                                 point.time(), point.time().atZone(zone).toLocalDateTime(), zone));
         return point;
-    }
-
-    /** The temporary directory is often in memory. */
-    private Path workParent() {
-        if (work.isPresent() && !Files.isDirectory(work.get())) {
-            throw new ConfigException("there is no directory " + work.get());
-        }
-        return work.or(() -> Optional.of(Path.of("/var/tmp")).filter(Files::isWritable))
-                .orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
-    }
-
-    private void delete(Path directory) {
-        try {
-            PrivateFolder.delete(directory);
-        } catch (IOException | UncheckedIOException e) {
-            spec.commandLine().getErr().println("trireme: cannot delete " + directory + ": " + e);
-        }
     }
 }

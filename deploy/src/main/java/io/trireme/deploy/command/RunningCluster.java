@@ -55,6 +55,11 @@ final class RunningCluster {
         return file;
     }
 
+    /** Whether an option names the cluster. */
+    boolean isNamed() {
+        return configuration != null || options.isGiven();
+    }
+
     boolean isWorker() {
         return configuration == null && options.isWorker();
     }

@@ -91,6 +91,17 @@ final class SettingsWiring implements SettingsTarget, AutoCloseable {
 
     @Override
     public void validate(ServerConfig next, List<String> changed) throws IOException {
+        validateFiles(next);
+        parts.encryption().validate(next.encryption());
+        new ApiCertificateNames(next).requireAddable();
+        // An archive that is away for a while must not prevent other changes.
+        if (changed.contains(ClusterSettings.ARCHIVE_URL)) {
+            next.backups().archive().offSite().ifPresent(Archive::validate);
+        }
+    }
+
+    /** Gives a configuration and its files to the readers of a start. */
+    static void validateFiles(ServerConfig next) throws IOException {
         try {
             var _ = StoreSettings.of(next);
             var _ = TokenSigning.of(next);
@@ -101,12 +112,6 @@ final class SettingsWiring implements SettingsTarget, AutoCloseable {
             ApiServer.validateFiles(Server.apiServerConfig(next), next.tokens().issuer());
         } catch (ServerStartException | IllegalArgumentException e) {
             throw new ConfigException(e.getMessage(), e);
-        }
-        parts.encryption().validate(next.encryption());
-        new ApiCertificateNames(next).requireAddable();
-        // An archive that is away for a while must not prevent other changes.
-        if (changed.contains(ClusterSettings.ARCHIVE_URL)) {
-            next.backups().archive().offSite().ifPresent(Archive::validate);
         }
     }
 

@@ -6,6 +6,8 @@ import io.trireme.deploy.config.ConfigKeys;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.config.SettingsCopy;
 import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.store.Consistency;
+import io.trireme.store.Store;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +29,18 @@ public record CopyFiles(ServerConfig config) {
         if (SettingsCopy.find(config).isEmpty()) {
             Durable.write(
                     SettingsCopy.file(config.pkiDir(), config.name()), copy.encode(), PRIVATE);
+        }
+    }
+
+    /** Gives a server that is not running the settings of its store, with their files. */
+    public void takeFrom(Store store) throws IOException {
+        Optional<SettingsStore.Version> found =
+                new SettingsStore(store).find(Consistency.LINEARIZABLE);
+        if (found.isPresent()) {
+            write(
+                    new SettingsCopy(
+                            config.clusterId(), found.get().stored().settings(), Optional.empty()),
+                    ClusterSettings.NONE);
         }
     }
 
