@@ -2,15 +2,12 @@ package io.trireme.deploy.archive;
 
 import io.trireme.apiserver.metrics.MetricSource;
 import io.trireme.deploy.backup.BackupDirectory;
-import io.trireme.deploy.config.ArchiveSettings;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.encryption.Encryption;
 import io.trireme.deploy.loop.RetryLoop;
 import io.trireme.deploy.pki.RecoveryKey;
-import io.trireme.deploy.pki.RecoveryKeys;
-import io.trireme.deploy.timeline.Timeline;
 import io.trireme.store.ClusterVersion;
 import io.trireme.store.KeyValue;
 import io.trireme.store.Revision;
@@ -28,7 +25,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A server's archive and its threads. Nothing in it delays a write or fails the server. */
@@ -73,9 +69,18 @@ public final class Archive implements AutoCloseable {
                         config.backups().archive().sizeBytesMax());
         this.fulls = new FullBackups(config, store, files, clock, free);
         this.sealer = new Sealer(config, files, clock);
-        var continuity = new Continuity(new Timeline(store, config.clusterId()), files, sealer);
-        this.guard = new ForkGuard(config.name(), continuity, clock);
-        this.follower = new Follower(store, files, fulls, sealer, guard, clock, this::purgeFloor);
+        var parts =
+                new ArchiveParts(
+                        config,
+                        store,
+                        files,
+                        fulls,
+                        sealer,
+                        new Heartbeats(encryption::pastKeys),
+                        this::purgeFloor,
+                        clock);
+        this.guard = new ForkGuard(config.name(), parts.continuity(), clock);
+        this.follower = new Follower(parts, guard);
         this.following = new RetryLoop("archive", "archive is paused", SECOND, this::follow);
         this.maintenance =
                 new RetryLoop(
@@ -83,35 +88,19 @@ public final class Archive implements AutoCloseable {
                         "archive's full backup failed",
                         Duration.ofSeconds(10),
                         this::maintain);
-        ArchiveSettings settings = config.backups().archive();
-        Function<String, Rehearsal> rehearsals =
-                mark ->
-                        new Rehearsal(
-                                store,
-                                fulls,
-                                clock,
-                                settings.rehearsalInterval(),
-                                files.directory().resolve(mark));
-        this.rehearsal = rehearsals.apply("rehearsed");
+        this.rehearsal = new Rehearsal(parts, "rehearsed");
         this.uploader =
-                settings.offSite()
+                config.backups()
+                        .archive()
+                        .offSite()
                         .map(
                                 _ ->
                                         new Uploader(
-                                                new Uploader.Parts(
-                                                        config,
-                                                        store,
-                                                        files,
-                                                        follower,
-                                                        sealer,
-                                                        continuity,
-                                                        this::purgeFloor,
-                                                        () ->
-                                                                ArchiveStatus.firstReason(
-                                                                        offReason(),
-                                                                        following.problem()),
-                                                        clock),
-                                                rehearsals.apply("rehearsed-off-site")));
+                                                parts,
+                                                follower,
+                                                () ->
+                                                        ArchiveStatus.firstReason(
+                                                                offReason(), following.problem())));
     }
 
     /**
@@ -225,7 +214,7 @@ public final class Archive implements AutoCloseable {
                 && rehearsal.isDue()
                 && follower.await(store.currentRevision())) {
             try (var source = ArchiveSource.at(new ArchiveUrl.Directory(files.directory()))) {
-                if (!rehearsal.run(source, RecoveryKeys.NONE, files.catalog().lastRevision())) {
+                if (!rehearsal.run(source, files.catalog().lastRevision())) {
                     follower.takeFull();
                 }
             }

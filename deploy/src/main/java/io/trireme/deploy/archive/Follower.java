@@ -60,6 +60,7 @@ final class Follower {
     private final LocalArchive files;
     private final FullBackups fulls;
     private final Sealer sealer;
+    private final Heartbeats heartbeats;
     private final ForkGuard guard;
     private final InstantSource clock;
     private final Supplier<Revision> purgeFloor;
@@ -82,21 +83,15 @@ final class Follower {
     private volatile boolean following;
     private volatile boolean restartWanted;
 
-    Follower(
-            Store store,
-            LocalArchive files,
-            FullBackups fulls,
-            Sealer sealer,
-            ForkGuard guard,
-            InstantSource clock,
-            Supplier<Revision> purgeFloor) {
-        this.store = store;
-        this.files = files;
-        this.fulls = fulls;
-        this.sealer = sealer;
+    Follower(ArchiveParts parts, ForkGuard guard) {
+        this.store = parts.store();
+        this.files = parts.files();
+        this.fulls = parts.fulls();
+        this.sealer = parts.sealer();
+        this.heartbeats = parts.heartbeats();
         this.guard = guard;
-        this.clock = clock;
-        this.purgeFloor = purgeFloor;
+        this.clock = parts.clock();
+        this.purgeFloor = parts.purgeFloor();
     }
 
     boolean isFollowing() {
@@ -205,7 +200,7 @@ final class Follower {
         Instant now = wall.isAfter(seenAt) || ClockJump.isBack(seenAt, wall) ? wall : seenAt;
         var changes = new ArrayList<ArchivedChange>(events.size());
         for (WatchEvent event : events) {
-            if (!Heartbeats.isHeartbeat(event)) {
+            if (!heartbeats.isHeartbeat(event)) {
                 changes.add(archived(event, now));
             }
         }

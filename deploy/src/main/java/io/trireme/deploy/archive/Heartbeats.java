@@ -2,25 +2,44 @@ package io.trireme.deploy.archive;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.trireme.deploy.encryption.PastKeys;
 import io.trireme.store.Bytes;
 import io.trireme.store.KeyValue;
 import io.trireme.store.WatchEvent;
 
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The writes that only show that their writer lives. The archive leaves them out. */
-final class Heartbeats {
+/**
+ * The writes that only show that their writer lives. The archive leaves them out.
+ *
+ * @param keys needed because a provider configuration may encrypt any resource
+ */
+record Heartbeats(Supplier<PastKeys> keys) {
     private static final Bytes LEASES = Bytes.utf8("/registry/coordination.k8s.io/leases/");
+    private static final Bytes NODES = Bytes.utf8("/registry/core/nodes/");
 
     /** The keys by which API servers announce themselves. */
     private static final Bytes SERVERS = Bytes.utf8("/trireme/master");
 
+    /** Older clients elect their leader with an annotation on these. */
+    private static final Bytes ENDPOINTS = Bytes.utf8("/registry/core/endpoints/");
+
+    private static final String LEADER = "control-plane.alpha.kubernetes.io/leader";
     private static final Pattern RENEWED =
-            Pattern.compile("\"(renewTime|time|resourceVersion)\":\"[^\"]*\"");
+            Pattern.compile(
+                    "\"(renewTime|time|resourceVersion|trireme\\.io/fence-renewal)\":\"[^\"]*\"");
 
-    private Heartbeats() {}
+    /** The part of an encrypted value that names its key. A write with another key is a change. */
+    private static final Pattern KEY_NAME = Pattern.compile("k8s:enc:([^:]*:){3}");
 
-    static boolean isHeartbeat(WatchEvent event) {
+    boolean isHeartbeat(WatchEvent event) {
         return event instanceof WatchEvent.Put(var entry, var previous)
                 && canBeat(entry.key())
                 && previous.isPresent()
@@ -28,16 +47,59 @@ final class Heartbeats {
     }
 
     /** An entry without the parts that a heartbeat changes. */
-    static KeyValue lasting(KeyValue entry) {
+    KeyValue lasting(KeyValue entry) {
         if (!canBeat(entry.key())) {
             return entry;
         }
-        String text = new String(entry.value().array(), ISO_8859_1);
-        Bytes value = Bytes.utf8(RENEWED.matcher(text).replaceAll(""));
-        return new KeyValue(entry.key(), value, entry.created(), entry.created(), 1, entry.lease());
+        Matcher keyName = KEY_NAME.matcher(text(entry.value()));
+        boolean encrypted = keyName.lookingAt();
+        String plain =
+                text(encrypted ? keys.get().findPlain(entry).orElse(entry.value()) : entry.value());
+        boolean object = entry.key().startsWith(NODES) || entry.key().startsWith(ENDPOINTS);
+        if (entry.key().startsWith(ENDPOINTS) && !plain.contains(LEADER)) {
+            return entry;
+        }
+        String value =
+                (encrypted ? keyName.group() : "")
+                        + (object ? lastingObject(plain) : RENEWED.matcher(plain).replaceAll(""));
+        return new KeyValue(
+                entry.key(), Bytes.utf8(value), entry.created(), entry.created(), 1, entry.lease());
+    }
+
+    /** Parses the object, because a user's label or annotation may have any name. */
+    private static String lastingObject(String json) {
+        JsonNode object;
+        try {
+            object = JsonMapper.shared().readTree(json);
+        } catch (JacksonException _) {
+            return json;
+        }
+        remove(object.path("metadata"), "resourceVersion");
+        object.at("/metadata/managedFields").forEach(manager -> remove(manager, "time"));
+        object.at("/status/conditions")
+                .forEach(condition -> remove(condition, "lastHeartbeatTime"));
+        if (object.at("/metadata/annotations") instanceof ObjectNode annotations
+                && annotations.path(LEADER).isString()) {
+            annotations.put(
+                    LEADER, RENEWED.matcher(annotations.path(LEADER).asString()).replaceAll(""));
+        }
+        return object.toString();
+    }
+
+    private static void remove(JsonNode parent, String field) {
+        if (parent instanceof ObjectNode object) {
+            object.remove(field);
+        }
+    }
+
+    private static String text(Bytes value) {
+        return new String(value.array(), ISO_8859_1);
     }
 
     private static boolean canBeat(Bytes key) {
-        return key.startsWith(LEASES) || key.startsWith(SERVERS);
+        return key.startsWith(LEASES)
+                || key.startsWith(SERVERS)
+                || key.startsWith(NODES)
+                || key.startsWith(ENDPOINTS);
     }
 }

@@ -43,6 +43,11 @@ final class OffSite implements AutoCloseable {
         return !forked && claim.isHeld(continuity.timeline().store());
     }
 
+    /** Whether a file is from this claim, and so has this server's secrets. */
+    boolean isOwnUpload(ArchiveFile file) {
+        return file.last() >= claim.token().value();
+    }
+
     Optional<Origin> findOrigin() {
         return claim.origin();
     }

@@ -1,5 +1,6 @@
 package io.trireme.deploy.archive;
 
+import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.pki.PrivateFolder;
 import io.trireme.deploy.pki.RecoveryKeys;
@@ -10,7 +11,6 @@ import io.trireme.store.KeyValue;
 import io.trireme.store.RangeOutcome;
 import io.trireme.store.RangeRequest;
 import io.trireme.store.Revision;
-import io.trireme.store.Store;
 import io.trireme.store.backup.BackupReader;
 import io.trireme.store.core.ByteWriter;
 
@@ -20,53 +20,40 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 
-/** The scheduled restore of an archive, and its comparison with the store. One thread runs it. */
+/**
+ * The scheduled restore of an archive with nothing but the present recovery key. The data must
+ * equal the store's, the keys and settings must equal the server's, and those keys must decrypt
+ * every Secret. One thread runs it.
+ */
 final class Rehearsal {
     private static final Logger log = LoggerFactory.getLogger(Rehearsal.class);
 
-    /** The pause after the server's start and after a failure, unless the interval is shorter. */
-    private static final Duration PAUSE = Duration.ofMinutes(30);
-
     private static final long PAGE_BYTES = 4 << 20;
 
-    private final Store store;
-    private final FullBackups fulls;
-    private final InstantSource clock;
-    private final Duration interval;
-
-    /** Its modification time is the last success, so the schedule continues across restarts. */
-    private final Path mark;
-
-    private Instant earliest;
-    private volatile Optional<Instant> last = Optional.empty();
+    private final ArchiveParts parts;
+    private final RehearsalSchedule schedule;
     private volatile String problem = "";
 
-    Rehearsal(Store store, FullBackups fulls, InstantSource clock, Duration interval, Path mark) {
-        this.store = store;
-        this.fulls = fulls;
-        this.clock = clock;
-        this.interval = interval;
-        this.mark = mark;
-        postpone();
-    }
-
-    private void postpone() {
-        earliest = clock.instant().plus(Collections.min(List.of(PAUSE, interval)));
+    /**
+     * @param mark the name of the file that records the last success
+     */
+    Rehearsal(ArchiveParts parts, String mark) {
+        this.parts = parts;
+        this.schedule =
+                new RehearsalSchedule(
+                        parts.clock(),
+                        parts.config().backups().archive().rehearsalInterval(),
+                        parts.files().directory().resolve(mark));
     }
 
     Optional<Instant> findLast() {
-        return last;
+        return schedule.findLast();
     }
 
     /** Why the last rehearsal failed; empty if it did not. */
@@ -75,54 +62,85 @@ final class Rehearsal {
     }
 
     boolean isDue() throws IOException {
-        if (last.isEmpty() && Files.exists(mark)) {
-            last = Optional.of(Files.getLastModifiedTime(mark).toInstant());
-        }
-        Instant now = clock.instant();
-        return interval.isPositive()
-                && now.isAfter(earliest)
-                && last.filter(time -> time.plus(interval).isAfter(now)).isEmpty();
+        return parts.sealer().problem().isEmpty()
+                && schedule.isDue(
+                        parts.sealer().findContent().map(Sealer.Content::digest).orElse(""));
     }
 
-    /** Rehearses a restore to a revision; returns false if the archive turned out to be wrong. */
-    boolean run(ArchiveSource source, RecoveryKeys keys, long revision) throws IOException {
-        postpone();
-        Optional<byte[]> expected = findStoreDigest(new Revision(revision));
-        if (expected.isEmpty()) {
+    /** Rehearses a restore to a revision; returns false if the archive needs a full backup. */
+    boolean run(ArchiveSource source, long revision) throws IOException {
+        var keys =
+                new RecoveryKeys(
+                        RecoveryKeys.findCurrent(parts.config().pkiDir()).stream().toList());
+        String secrets = keys.isEmpty() ? "" : RestorePoint.digest(parts.config());
+        if (!keys.isEmpty()
+                && parts.sealer()
+                        .findContent()
+                        .filter(
+                                content ->
+                                        content.digest().equals(secrets)
+                                                && content.since() <= revision)
+                        .isEmpty()) {
+            // The keys have changed since that revision.
+            parts.sealer().readAgain();
+            return true;
+        }
+        schedule.begin();
+        Optional<byte[]> data = findStoreDigest(new Revision(revision));
+        if (data.isEmpty()) {
             // The store has compacted that revision; the next attempt takes a newer one.
             return true;
         }
-        Path work = Files.createTempDirectory(mark.getParent(), "rehearsal.part");
+        Path work = Files.createTempDirectory(parts.files().directory(), "rehearsal.part");
         try {
-            fulls.requireFree(work, 2 * store.space().inUseBytes());
+            parts.fulls().requireFree(work, 2 * parts.store().space().inUseBytes());
             var replay = new Replay(source, keys, work, _ -> {});
-            Path backup = replay.to(new RestoreTarget.AtRevision(revision));
-            MessageDigest restored = digest();
-            var _ = BackupReader.read(backup, (FullBackup.Keys) entry -> add(restored, entry));
+            var point = RestorePoint.read(replay.to(new RestoreTarget.AtRevision(revision)), keys);
             if (!replay.damage().isEmpty()) {
                 return fail(source, replay.damage().getFirst());
             }
-            if (!Arrays.equals(expected.get(), restored.digest())) {
+            if (!Arrays.equals(data.get(), digestOf(point.file()))) {
                 return fail(
                         source,
                         "the restored keys differ from the store's at revision " + revision);
             }
+            if (!point.digest().equals(secrets)) {
+                return fail(
+                        source,
+                        "the restored CAs, keys or settings differ from this server's at revision "
+                                + revision);
+            }
+            decrypt(source, point);
         } catch (DamagedFileException | ConfigException e) {
             return fail(source, e.getMessage());
         } catch (IOException e) {
             fail(source, e.toString());
-            return true;
         } finally {
             PrivateFolder.delete(work);
         }
-        Files.setLastModifiedTime(Files.write(mark, new byte[0]), FileTime.from(clock.instant()));
-        last = Optional.of(clock.instant());
-        problem = "";
-        log.atInfo()
-                .addKeyValue("archive", source.url())
-                .addKeyValue("revision", revision)
-                .log("restore rehearsed");
         return true;
+    }
+
+    /** The last check. The archive equals the server by now, so no full backup would repair it. */
+    private void decrypt(ArchiveSource source, RestorePoint point) throws IOException {
+        try {
+            long decrypted = point.hasSecrets() ? point.verify() : 0;
+            problem = "";
+            schedule.succeed();
+            log.atInfo()
+                    .addKeyValue("archive", source.url())
+                    .addKeyValue("revision", point.summary().revision())
+                    .addKeyValue("decrypted", decrypted)
+                    .log("restore rehearsed");
+        } catch (ConfigException e) {
+            fail(source, e.getMessage());
+        }
+    }
+
+    private byte[] digestOf(Path backup) throws IOException {
+        MessageDigest digest = digest();
+        var _ = BackupReader.read(backup, (FullBackup.Keys) entry -> add(digest, entry));
+        return digest.digest();
     }
 
     private boolean fail(ArchiveSource source, String reason) {
@@ -143,7 +161,7 @@ final class Rehearsal {
                             .with(Consistency.SERIALIZABLE)
                             .uncounted()
                             .withPageBytes(PAGE_BYTES);
-            if (!(store.range(request) instanceof RangeOutcome.Found page)) {
+            if (!(parts.store().range(request) instanceof RangeOutcome.Found page)) {
                 return Optional.empty();
             }
             page.entries().forEach(entry -> add(digest, entry));
@@ -154,9 +172,9 @@ final class Rehearsal {
         }
     }
 
-    private static void add(MessageDigest digest, KeyValue entry) {
+    private void add(MessageDigest digest, KeyValue entry) {
         var out = new ByteWriter((int) entry.sizeBytes()).writeBytes(entry.key());
-        ArchivedChange.writeEntry(out, Heartbeats.lasting(entry));
+        ArchivedChange.writeEntry(out, parts.heartbeats().lasting(entry));
         digest.update(out.toBytes().array());
     }
 

@@ -29,15 +29,17 @@ final class Transfer {
         GAP
     }
 
-    private final Uploader.Parts parts;
+    private final ArchiveParts parts;
+    private final Follower follower;
     private final OffSite remote;
 
     // The own secrets that were sent last, and their name off site.
     private Optional<ArchiveFile> secretsSent = Optional.empty();
     private String secretsCopy = "";
 
-    Transfer(Uploader.Parts parts, OffSite remote) {
+    Transfer(ArchiveParts parts, Follower follower, OffSite remote) {
         this.parts = parts;
+        this.follower = follower;
         this.remote = remote;
     }
 
@@ -99,7 +101,7 @@ final class Transfer {
 
     private void takeFullFrom(long revision) throws IOException, InterruptedException {
         if (parts.store().status().revision().value() >= revision) {
-            parts.follower().takeFull();
+            follower.takeFull();
         }
     }
 
@@ -158,10 +160,10 @@ final class Transfer {
     /** A segment that cannot be read would hold up all later ones; a new chain goes around it. */
     private void replace(ArchiveFile segment) throws IOException, InterruptedException {
         if (segment.kind() == ArchiveFile.Kind.CHANGES) {
-            parts.follower().takeFull();
+            follower.takeFull();
             parts.files().delete(List.of(segment));
         } else {
-            parts.follower().restart();
+            follower.restart();
         }
     }
 
@@ -257,7 +259,7 @@ final class Transfer {
 
     private void copy(ArchiveFile own, ArchiveFile target, RecoveryKey key) throws IOException {
         if (Files.notExists(parts.files().path(own))) {
-            parts.follower().restart();
+            follower.restart();
         }
         remote.upload(target, key, () -> Files.newInputStream(parts.files().path(own)));
     }

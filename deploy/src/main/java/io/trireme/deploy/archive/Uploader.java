@@ -3,13 +3,8 @@ package io.trireme.deploy.archive;
 import io.trireme.deploy.config.ArchiveSettings;
 import io.trireme.deploy.config.ArchiveUrl;
 import io.trireme.deploy.config.ConfigException;
-import io.trireme.deploy.config.ServerConfig;
 import io.trireme.deploy.loop.RetryLoop;
-import io.trireme.deploy.pki.RecoveryKey;
-import io.trireme.deploy.pki.RecoveryKeys;
 import io.trireme.store.ClusterVersion;
-import io.trireme.store.Revision;
-import io.trireme.store.Store;
 import io.trireme.store.StoreException;
 
 import org.slf4j.Logger;
@@ -18,7 +13,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -34,22 +28,9 @@ final class Uploader implements AutoCloseable {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration LIST_INTERVAL = Duration.ofMinutes(10);
 
-    /**
-     * @param store the store without decryption
-     * @param pauseReason why the server's own archive takes no changes; empty if it does
-     */
-    record Parts(
-            ServerConfig config,
-            Store store,
-            LocalArchive files,
-            Follower follower,
-            Sealer sealer,
-            Continuity continuity,
-            Supplier<Revision> purgeFloor,
-            Supplier<String> pauseReason,
-            InstantSource clock) {}
-
-    private final Parts parts;
+    private final ArchiveParts parts;
+    private final Follower follower;
+    private final Supplier<String> pauseReason;
     private final ArchiveSettings settings;
     private final Rehearsal rehearsal;
     private final UploadTurn turn;
@@ -89,12 +70,17 @@ final class Uploader implements AutoCloseable {
     private volatile Optional<Instant> lastGap = Optional.empty();
     private volatile long purged;
 
-    Uploader(Parts parts, Rehearsal rehearsal) {
+    /**
+     * @param pauseReason why the server's own archive takes no changes; empty if it does
+     */
+    Uploader(ArchiveParts parts, Follower follower, Supplier<String> pauseReason) {
         this.parts = parts;
-        this.settings = parts.config.backups().archive();
-        this.rehearsal = rehearsal;
-        this.turn = new UploadTurn(parts.store, this::isAble);
-        this.sealRequest = new SealRequest(parts.store);
+        this.settings = parts.config().backups().archive();
+        this.follower = follower;
+        this.pauseReason = pauseReason;
+        this.rehearsal = new Rehearsal(parts, "rehearsed-off-site");
+        this.turn = new UploadTurn(parts.store(), this::isAble);
+        this.sealRequest = new SealRequest(parts.store());
         this.uploadPause = new Countdown(settings.uploadInterval());
     }
 
@@ -129,13 +115,14 @@ final class Uploader implements AutoCloseable {
         return transfer.flatMap(held -> held.remote().findOrigin())
                 .flatMap(
                         origin ->
-                                origin.findWarning("the off-site archive", parts.clock.instant()));
+                                origin.findWarning(
+                                        "the off-site archive", parts.clock().instant()));
     }
 
     /** A time from before a step back of the clock would make the off-site copy seem newer. */
     private boolean hasReliableTime(ArchiveFile file) {
-        return !ClockJump.isBack(file.time(), parts.clock.instant())
-                && parts.files.catalog().times().findStepBack(file.last()).isEmpty();
+        return !ClockJump.isBack(file.time(), parts.clock().instant())
+                && parts.files().catalog().times().findStepBack(file.last()).isEmpty();
     }
 
     private String problem() {
@@ -143,8 +130,8 @@ final class Uploader implements AutoCloseable {
     }
 
     private Duration coordinate() {
-        if (parts.store.clusterVersion().isAtLeast(ClusterVersion.ARCHIVE)) {
-            String reason = ArchiveStatus.firstReason(parts.pauseReason.get(), problem());
+        if (parts.store().clusterVersion().isAtLeast(ClusterVersion.ARCHIVE)) {
+            String reason = ArchiveStatus.firstReason(pauseReason.get(), problem());
             turn.reconcile(!reason.isEmpty());
             if (turn.isMine()) {
                 sealRequest.respond(newest.map(ArchiveFile::last).orElse(0L), reason);
@@ -155,9 +142,9 @@ final class Uploader implements AutoCloseable {
 
     private boolean isAble() {
         try (var storage = Storage.open(url().resolve("trireme-probe"))) {
-            var _ = parts.sealer.requireKey();
+            var _ = parts.sealer().requireKey();
             storage.list("", (_, _) -> false);
-            return parts.follower.isFollowing();
+            return follower.isFollowing();
         } catch (IOException | ConfigException e) {
             log.atDebug().setCause(e).log("cannot upload in place of the Raft leader");
             return false;
@@ -169,7 +156,7 @@ final class Uploader implements AutoCloseable {
             release();
             return POLL;
         }
-        if (!parts.follower.isFollowing()
+        if (!follower.isFollowing()
                 || (!uploadPause.isOver() && !sealRequest.isOpen())
                 || (transfer.isEmpty() && !claim())) {
             return POLL;
@@ -193,14 +180,14 @@ final class Uploader implements AutoCloseable {
 
     private boolean claim() throws IOException {
         // A missing key, or a URL that cannot be opened, must not cost a write at each attempt.
-        var _ = parts.sealer.requireKey();
+        var _ = parts.sealer().requireKey();
         Storage.open(url()).close();
         Optional<UploaderClaim> claim =
                 UploaderClaim.take(
-                        parts.config.name(), url(), parts.continuity, parts.clock.instant());
+                        parts.config().name(), url(), parts.continuity(), parts.clock().instant());
         if (claim.isPresent()) {
-            var remote = new OffSite(parts.continuity, claim.get(), url());
-            transfer = Optional.of(new Transfer(parts, remote));
+            var remote = new OffSite(parts.continuity(), claim.get(), url());
+            transfer = Optional.of(new Transfer(parts, follower, remote));
             listing.finish();
             log.atInfo().addKeyValue("url", remote.source().url()).log("uploading the archive");
         }
@@ -251,9 +238,9 @@ final class Uploader implements AutoCloseable {
     }
 
     private void maintain(Transfer held) throws IOException, InterruptedException {
-        long floor = parts.purgeFloor.get().value();
+        long floor = parts.purgeFloor().get().value();
         boolean sent = held.sendFull();
-        RecoveryKey key = parts.sealer.requireKey();
+
         Optional<ArchiveFile> end = held.findRestorableEnd();
         if (end.isEmpty()) {
             return;
@@ -264,8 +251,9 @@ final class Uploader implements AutoCloseable {
             purged = floor;
         }
         if (rehearsal.isDue()
-                && !rehearsal.run(held.remote().source(), RecoveryKeys.of(key), end.get().last())) {
-            parts.follower.takeFull();
+                && held.remote().isOwnUpload(end.get())
+                && !rehearsal.run(held.remote().source(), end.get().last())) {
+            follower.takeFull();
         }
     }
 

@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trireme.deploy.backup.RestorePoint;
 import io.trireme.deploy.config.ConfigException;
+import io.trireme.deploy.pki.EncryptionKey;
 import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.store.Bytes;
+import io.trireme.store.Transaction;
 import io.trireme.store.memory.InMemoryStore;
 
 import org.junit.jupiter.api.Test;
@@ -19,10 +22,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /** Keys change while the archive runs, and each moment still restores. */
@@ -166,6 +172,50 @@ final class KeyChangeTest {
             TestSite.upload(server.start(), "after");
 
             assertEquals("repaired", restoredFile(server, site.directory(), during, "sa.pub"));
+        }
+    }
+
+    /** Lets minutes pass until both rehearsals are as expected. */
+    private static void awaitRehearsals(
+            TestArchive server, BiPredicate<Optional<Instant>, String> expected)
+            throws IOException, InterruptedException {
+        TestArchive.await(
+                () -> {
+                    server.ahead = server.ahead.plusSeconds(40);
+                    TestSite.upload(server, "at " + server.ahead);
+                    ArchiveStatus own = server.archive.status();
+                    ArchiveStatus.OffSite offSite = own.offSite().orElseThrow();
+                    return expected.test(own.rehearsed(), own.rehearsalProblem())
+                            && expected.test(offSite.rehearsed(), offSite.rehearsalProblem());
+                });
+    }
+
+    @Test
+    void rehearsalFollowsAChangeOfKeysAndDoesNotUseThoseInMemory()
+            throws IOException, InterruptedException {
+        Path file = EncryptionKey.file(Files.createDirectories(site.root().resolve("a/pki")));
+        var key = EncryptionKey.generate();
+        EncryptionKey.addAll(file, List.of(key));
+        try (var server = site.server("a", new InMemoryStore())) {
+            server.encryption.start();
+            server.encryption
+                    .store()
+                    .commit(
+                            Transaction.put(
+                                    Bytes.utf8("/registry/core/secrets/default/s"),
+                                    Bytes.utf8("{}")));
+            TestArchive.await(
+                    () -> server.isStored("/trireme/encryption/keyring", "CLEAN|ERASING"));
+            server.start().ahead = Duration.ofMinutes(31);
+            awaitRehearsals(server, (last, _) -> last.isPresent());
+
+            Path away = Files.move(file, site.root().resolve("away"));
+            awaitRehearsals(
+                    server,
+                    (_, problem) -> problem.contains("needs the encryption key " + key.id()));
+
+            Files.move(away, file);
+            awaitRehearsals(server, (_, problem) -> problem.isEmpty());
         }
     }
 }

@@ -272,6 +272,7 @@ final class OffSiteTest {
                             .rehearsalProblem()
                             .contains("is damaged"));
             assertEquals("value", restoredValue(server, LATEST));
+            upload(server, "/k", "later");
             server.ahead = Duration.ofMinutes(62);
             TestArchive.await(
                     () -> server.archive.status().offSite().orElseThrow().rehearsed().isPresent());

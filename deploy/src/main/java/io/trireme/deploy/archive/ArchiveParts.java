@@ -1,0 +1,29 @@
+package io.trireme.deploy.archive;
+
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.timeline.Timeline;
+import io.trireme.store.Revision;
+import io.trireme.store.Store;
+
+import java.time.InstantSource;
+import java.util.function.Supplier;
+
+/**
+ * The parts of a server that its archive's threads share.
+ *
+ * @param store the store without decryption
+ * @param purgeFloor no file may hold anything older
+ */
+record ArchiveParts(
+        ServerConfig config,
+        Store store,
+        LocalArchive files,
+        FullBackups fulls,
+        Sealer sealer,
+        Heartbeats heartbeats,
+        Supplier<Revision> purgeFloor,
+        InstantSource clock) {
+    Continuity continuity() {
+        return new Continuity(new Timeline(store, config.clusterId()), files, sealer);
+    }
+}
