@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
         name = "leave",
         description = {
             "Takes this machine out of its cluster, and undoes `init` or `join`.",
-            "Drains and deletes its node, removes its member if the others keep a quorum, stops the services, and deletes pods, network rules, keys and data. Backups stay."
+            "Drains and deletes its node, removes its member if the others keep a quorum, stops the services, and deletes pods, network rules, keys and data. Backups stay. Data and keys that may be the last copy are set aside."
         },
         sortOptions = false,
         mixinStandardHelpOptions = true)
@@ -25,14 +25,13 @@ public final class LeaveCommand implements Callable<Integer> {
 
     @Option(
             names = "--delete-cluster",
-            description =
-                    "required on the last server, which has the only copy of the cluster's data")
+            description = "required on the last server, whose data and keys are then set aside")
     private boolean deleteCluster;
 
     @Option(
             names = "--force",
             description =
-                    "clean this machine without contacting the cluster, which keeps its node and member")
+                    "clean this machine without contacting the cluster, which keeps its node and member; data and keys are set aside")
     private boolean force;
 
     @Mixin private MachineRun run;

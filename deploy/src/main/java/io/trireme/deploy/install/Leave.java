@@ -29,15 +29,21 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@code trireme leave}: takes this machine out of its cluster, and deletes its state. */
+/**
+ * {@code trireme leave}: takes this machine out of its cluster, and deletes the state that other
+ * servers are known to have.
+ */
 public final class Leave {
     private final Machine machine;
     private final Options options;
     private final List<Step> steps = new ArrayList<>();
 
+    /** Whether this server was seen as a ready member beside others, which thus have its data. */
+    private boolean replicated;
+
     /**
      * @param force whether to leave the cluster as it is and only clean this machine
-     * @param deleteCluster whether the last server may delete the only copy of the data
+     * @param deleteCluster whether the last server may leave, which ends the cluster
      */
     public record Options(boolean dryRun, boolean force, boolean deleteCluster) {}
 
@@ -59,7 +65,7 @@ public final class Leave {
                 && !options.force()
                 && MachineFiles.hasContent(machine.files().store())) {
             throw new ConfigException(
-                    "%s is missing, but %s has data; restore the file, or add --force to delete the data and leave the member in its cluster"
+                    "%s is missing, but %s has data; restore the file, or add --force to set the data aside and leave the member in its cluster"
                             .formatted(machine.files().serverConfig(), machine.files().store()));
         }
         Optional<NodeRemoval> node = options.force() ? Optional.empty() : NodeRemoval.find(machine);
@@ -100,10 +106,20 @@ public final class Leave {
                     e);
         }
         MachineFiles files = machine.files();
-        // The other servers have the same history, unless this may be the last copy.
+        var aside = KeptState.at(files, machine.now());
+        Optional<String> keeps =
+                replicated && !aside.hasOlderCopies() ? Optional.empty() : aside.describe();
+        // The cleanup does it, once it has stopped the server.
+        keeps.ifPresent(
+                what ->
+                        steps.add(
+                                new Step(
+                                        "keep "
+                                                + what
+                                                + "; they may be the last copy, so delete them yourself",
+                                        () -> {})));
         Optional<Path> archive =
-                server.filter(_ -> !options.force() && !options.deleteCluster())
-                        .map(config -> new BackupDirectory(config).archive());
+                server.filter(_ -> replicated).map(config -> new BackupDirectory(config).archive());
         planRecoveryKey(server, archive);
         String state =
                 Stream.concat(files.ownState().stream(), archive.stream())
@@ -115,7 +131,7 @@ public final class Leave {
                         "stop the services, remove pods and network rules, and delete the services' log files and "
                                 + state,
                         () -> {
-                            machine.wipe(options.force());
+                            machine.wipe(options.force(), keeps.map(_ -> aside));
                             if (archive.isPresent()) {
                                 MachineFiles.delete(archive.get());
                                 MachineFiles.deleteIfEmpty(archive.get());
@@ -142,8 +158,7 @@ public final class Leave {
         MachineFiles files = machine.files();
         Path backups = server.map(config -> config.backups().directory()).orElse(files.backups());
         boolean hasBackups = hasOtherFiles(backups, deletedArchive);
-        boolean mayBeLastCopy = options.force() || options.deleteCluster();
-        if (!(hasBackups || mayBeLastCopy) || !Files.exists(files.recoveryKey())) {
+        if ((replicated && !hasBackups) || !Files.exists(files.recoveryKey())) {
             return;
         }
         String cluster = server.map(ServerConfig::clusterId).orElse(UUID.randomUUID().toString());
@@ -205,6 +220,10 @@ public final class Leave {
                 }
             }
         }
+        replicated =
+                !others.isEmpty()
+                        && peers.stream().anyMatch(peer -> peer.name().equals(server.name()))
+                        && isReady(apiOf(server.raftBind(), server), server);
         var stop =
                 new Step(
                         "stop the server, which transfers its leadership",
@@ -292,11 +311,9 @@ public final class Leave {
         if (!options.deleteCluster()) {
             throw new ConfigException(
                     server.name()
-                            + " is the last server, so leaving deletes the cluster with all its data and keys; to do that, add --delete-cluster");
+                            + " is the last server, so leaving deletes the cluster; to do that, add --delete-cluster");
         }
-        machine.report(
-                server.name()
-                        + " is the last server: the cluster is deleted with all its data and keys.");
+        machine.report(server.name() + " is the last server: the cluster is deleted.");
     }
 
     private void planNode(Optional<NodeRemoval> found) throws InterruptedException {

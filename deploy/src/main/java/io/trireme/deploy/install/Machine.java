@@ -419,7 +419,7 @@ public final class Machine implements AutoCloseable {
             try {
                 if (isNew) {
                     leaveCluster.run();
-                    wipe(false);
+                    wipe(false, Optional.empty());
                     if (!hadBackups) {
                         MachineFiles.delete(files.backups());
                         MachineFiles.deleteIfEmpty(files.serverState());
@@ -433,8 +433,8 @@ public final class Machine implements AutoCloseable {
         }
     }
 
-    void wipe(boolean force) throws IOException, InterruptedException {
-        new MachineCleanup(files, services, progress).run(findAgent(), force);
+    void wipe(boolean force, Optional<KeptState> kept) throws IOException, InterruptedException {
+        new MachineCleanup(files, services, progress).run(findAgent(), force, kept);
     }
 
     @Override

@@ -17,8 +17,10 @@ record MachineCleanup(MachineFiles files, Services services, Consumer<String> pr
      * Stops the services, and removes pods, network rules and all state but the backups.
      *
      * @param force whether to go on if the container runtime cannot remove the pods
+     * @param kept where the store and the keys stay, if they may be the last copy
      */
-    void run(Optional<AgentConfig> agent, boolean force) throws IOException, InterruptedException {
+    void run(Optional<AgentConfig> agent, boolean force, Optional<KeptState> kept)
+            throws IOException, InterruptedException {
         services.removeRunner();
         services.remove(Service.AGENT);
         services.remove(Service.SERVER);
@@ -28,6 +30,9 @@ record MachineCleanup(MachineFiles files, Services services, Consumer<String> pr
         List<Path> state = files.ownState();
         for (Path path : state) {
             requireNoMountsBelow(path);
+        }
+        if (kept.isPresent()) {
+            kept.get().keep();
         }
         for (Path path : state) {
             MachineFiles.delete(path);

@@ -8,12 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trireme.api.names.IpRange;
 import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.HostPort;
+import io.trireme.deploy.config.ServerConfig;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** The files that the commands delete and keep, on a server without a node in a temporary root. */
 @Tag("linux")
@@ -105,13 +109,38 @@ final class MachineCleanupTest {
         others.forEach(file -> assertTrue(Files.exists(file), file::toString));
         for (Path gone :
                 List.of(
-                        files.serverState(),
+                        files.store(),
+                        files.audit(),
                         files.pki(),
                         files.installRecord(),
                         files.logs().resolve("server.log.1"))) {
             assertFalse(Files.exists(gone), gone::toString);
         }
         assertEquals(Set.of(), running);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void forcedLeaveSetsTheStoreAndTheKeysAsideAndSaysWhere(boolean linkedStore) throws Exception {
+        install(Map.of());
+        write(files.store().resolve("raft/log"), "entries");
+        if (linkedStore) {
+            Files.createSymbolicLink(
+                    files.store(), Files.move(files.store(), root.resolve("disk")));
+        }
+
+        forceLeave();
+
+        var said =
+                Pattern.compile(
+                                "keep the store in (\\S+), and the keys and the configuration in (\\S+);")
+                        .matcher(reported.toString());
+        assertTrue(said.find(), reported::toString);
+        var kept = ServerConfig.load(Path.of(said.group(2), "server.yaml"), List.of());
+        assertEquals(Path.of(said.group(1)), kept.dataDir());
+        assertEquals("entries", Files.readString(kept.dataDir().resolve("raft/log")));
+        assertEquals("key", Files.readString(kept.pkiDir().resolve("recovery.key")));
+        assertTrue(new InstallRecord("join", "", "").isNew(files));
     }
 
     @Test
@@ -122,7 +151,7 @@ final class MachineCleanupTest {
 
         assertEquals(
                 List.of(
-                        "a is the last server: the cluster is deleted with all its data and keys.",
+                        "a is the last server: the cluster is deleted.",
                         "Leaving takes these steps:"),
                 reported.subList(0, 2));
     }
@@ -208,7 +237,8 @@ final class MachineCleanupTest {
 
         forceLeave();
 
-        for (Path left : List.of(files.serverState(), files.importWork(), files.restoreMark())) {
+        for (Path left :
+                List.of(files.unfinishedStore(), files.importWork(), files.restoreMark())) {
             assertFalse(Files.exists(left), left::toString);
         }
     }

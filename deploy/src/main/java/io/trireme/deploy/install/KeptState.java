@@ -1,0 +1,103 @@
+package io.trireme.deploy.install;
+
+import io.trireme.api.io.Durable;
+import io.trireme.deploy.config.ConfigText;
+import io.trireme.deploy.pki.PrivateFolder;
+import io.trireme.deploy.pki.RecoveryKeys;
+import io.trireme.store.ratis.files.DamagedData;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The places where {@code leave} keeps a store and keys that may be the last copy. The keys stay
+ * below /etc, since the store's disk must not hold what decrypts it.
+ */
+record KeptState(MachineFiles files, Path data, Path keys) {
+    static KeptState at(MachineFiles files, Instant now) {
+        String name = "left-" + now.truncatedTo(ChronoUnit.MILLIS).toString().replace(":", "");
+        return new KeptState(files, files.serverState().resolve(name), files.etc().resolve(name));
+    }
+
+    /** Whether the server has old data or retired keys, which servers that joined later lack. */
+    boolean hasOlderCopies() throws IOException {
+        try (var inStore = Files.list(files.store())) {
+            return inStore.anyMatch(DamagedData::isCopy)
+                    || RecoveryKeys.ofServer(files.pki()).all().size() > 1;
+        }
+    }
+
+    /** Empty on a worker, which has nothing to keep. */
+    Optional<String> describe() throws IOException {
+        var parts = new ArrayList<String>();
+        if (MachineFiles.hasContent(files.store())) {
+            parts.add("the store in " + data);
+        }
+        if (MachineFiles.hasContent(files.pki())) {
+            parts.add("the keys and the configuration in " + keys);
+        }
+        return Optional.of(String.join(", and ", parts)).filter(text -> !text.isEmpty());
+    }
+
+    /** The server must be stopped. The originals that remain can be deleted afterwards. */
+    void keep() throws IOException {
+        if (MachineFiles.hasContent(files.pki())) {
+            PrivateFolder.make(keys);
+            copy(files.pki(), keys.resolve("pki"));
+            if (Files.exists(files.serverConfig())) {
+                MachineFiles.write(
+                        keys.resolve("server.yaml"),
+                        ConfigText.read(files.serverConfig())
+                                .text()
+                                .replace(files.store().toString(), data.toString())
+                                .replace(files.pki().toString(), keys.resolve("pki").toString()));
+            }
+        }
+        if (MachineFiles.hasContent(files.store()) && !rename(files.store(), data)) {
+            copy(files.store(), data);
+        }
+    }
+
+    /** Returns false for a link or a mount point, which must stay for the next server. */
+    private static boolean rename(Path source, Path target) throws IOException {
+        if (Files.isSymbolicLink(source)) {
+            return false;
+        }
+        try {
+            Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+        } catch (FileSystemException _) {
+            return false;
+        }
+        Durable.sync(target.getParent());
+        return true;
+    }
+
+    /** The target gets its name only when it is complete. Links inside stay links. */
+    private static void copy(Path directory, Path target) throws IOException {
+        Path source = directory.toRealPath();
+        Path partial = Files.createTempDirectory(target.getParent(), "copying-");
+        try (var walk = Files.walk(source)) {
+            List<Path> names = walk.skip(1).map(source::relativize).toList();
+            for (Path name : names) {
+                Files.copy(source.resolve(name), partial.resolve(name), LinkOption.NOFOLLOW_LINKS);
+            }
+            for (Path name : names) {
+                if (!Files.isSymbolicLink(partial.resolve(name))) {
+                    Durable.sync(partial.resolve(name));
+                }
+            }
+            Durable.replace(partial, target);
+        } finally {
+            MachineFiles.delete(partial);
+        }
+    }
+}
