@@ -1,8 +1,12 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.cluster.LocalStatus;
+import io.trireme.deploy.install.InstalledServices;
 import io.trireme.deploy.install.LocalProblems;
+import io.trireme.deploy.install.MachineFiles;
+import io.trireme.deploy.status.ClusterStatus;
 import io.trireme.deploy.status.LocalNodeStatus;
+import io.trireme.deploy.status.RecoveryAdvice;
 import io.trireme.deploy.status.StatusReader;
 import io.trireme.deploy.status.StatusTable;
 
@@ -14,10 +18,12 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Shows who leads what; exit code 0 if the cluster is healthy and all local nodes run, else 1. */
@@ -61,6 +67,9 @@ public final class StatusCommand implements Callable<Integer> {
                 if (!output.isJson() && !nodes.isEmpty()) {
                     out.println(StatusTable.ofNodes(nodes, cluster.local().folder()));
                 }
+                if (!output.isJson() && cluster.serverFile().isPresent()) {
+                    advise(status, cluster.serverFile().get());
+                }
                 out.flush();
                 if (!watch) {
                     return status.isHealthy() && nodes.stream().allMatch(LocalNodeStatus::running)
@@ -87,5 +96,20 @@ public final class StatusCommand implements Callable<Integer> {
                         2 * startMillis,
                         StatusReader.TIMEOUT.toMillis(),
                         DEFAULT_TIMEOUT_MAX.toMillis()));
+    }
+
+    private void advise(ClusterStatus status, Path file) throws IOException, InterruptedException {
+        Optional<String> advice =
+                RecoveryAdvice.find(status, cluster.server().orElseThrow().name());
+        var out = spec.commandLine().getOut();
+        if (advice.isPresent() && MachineFiles.SYSTEM.isInstalledServer(file)) {
+            new InstalledServices(MachineFiles.SYSTEM)
+                    .findServerExit()
+                    .ifPresent(
+                            error ->
+                                    out.println(
+                                            "This machine's server has exited: " + error + "\n"));
+        }
+        advice.ifPresent(out::print);
     }
 }

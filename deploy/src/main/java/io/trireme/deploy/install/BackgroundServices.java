@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Services as background processes of root, for machines without systemd. Nothing restarts them.
@@ -107,6 +108,14 @@ final class BackgroundServices implements Services {
             }
         }
         return String.join("\n", tail);
+    }
+
+    @Override
+    public Optional<String> findExitMessage(Service service) throws IOException {
+        Path out = files.log(service, "out");
+        return isRunning(service) || Files.notExists(out)
+                ? Optional.empty()
+                : Services.findLastError(new String(Files.readAllBytes(out), UTF_8));
     }
 
     @Override

@@ -38,6 +38,13 @@ public record InstalledServices(MachineFiles files) {
         return Machine.findAgent(files, parser);
     }
 
+    /** Why this machine's server has exited. Only root can read its log. */
+    public Optional<String> findServerExit() throws IOException, InterruptedException {
+        return new UnixSystem().getUid() == 0
+                ? services().findExitMessage(Service.SERVER)
+                : Optional.empty();
+    }
+
     /** Installs and enables the units that start the runner of tasks. */
     public void enableRunner() throws IOException, InterruptedException {
         if (!files.hasSystemd()) {

@@ -1,6 +1,7 @@
 package io.trireme.deploy.install;
 
 import java.io.IOException;
+import java.util.Optional;
 
 /** The machine's way to run Trireme's processes. */
 public interface Services {
@@ -23,6 +24,21 @@ public interface Services {
 
     /** The last lines of a service's log. */
     String logTail(Service service) throws IOException, InterruptedException;
+
+    /** The error with which a service last exited, unless it has run or was stopped since. */
+    default Optional<String> findExitMessage(Service service)
+            throws IOException, InterruptedException {
+        return Optional.empty();
+    }
+
+    /** The last error that a command has printed into a log. */
+    static Optional<String> findLastError(String log) {
+        String prefix = "trireme: ";
+        return log.lines()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()))
+                .reduce((_, later) -> later);
+    }
 
     /** One sentence on how the services run and where they log. */
     String describe();

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Services as systemd units. A tarball's units are copied to /etc; the .deb brings its own. */
@@ -192,6 +193,23 @@ final class SystemdServices implements Services {
                         "cat",
                         "--no-pager")
                 .strip();
+    }
+
+    @Override
+    public Optional<String> findExitMessage(Service service) throws InterruptedException {
+        if (!run("systemctl", "show", "--property=Result", service.unit()).contains("exit-code")) {
+            return Optional.empty();
+        }
+        return Services.findLastError(
+                run(
+                        "journalctl",
+                        "--unit",
+                        service.unit(),
+                        "--lines",
+                        "500",
+                        "--output",
+                        "cat",
+                        "--no-pager"));
     }
 
     @Override

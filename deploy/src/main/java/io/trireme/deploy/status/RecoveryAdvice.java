@@ -1,0 +1,75 @@
+package io.trireme.deploy.status;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The commands that bring a cluster back from the servers that {@code status} cannot reach. Pure.
+ */
+public final class RecoveryAdvice {
+    private static final String RESTORE =
+            """
+            If no server has its data, restore the off-site archive or a backup directory on an empty machine:
+                trireme init --restore URL --recovery-key FILE
+            """;
+
+    private RecoveryAdvice() {}
+
+    /**
+     * Returns nothing if all servers respond.
+     *
+     * @param self the server on whose machine the command runs
+     */
+    public static Optional<String> find(ClusterStatus status, String self) {
+        List<String> silent =
+                status.servers().stream()
+                        .filter(server -> server.raft().isEmpty())
+                        .map(ServerStatus::name)
+                        .toList();
+        if (silent.isEmpty()) {
+            return Optional.empty();
+        }
+        String start =
+                "Start %s if you can; on a server, `trireme status` shows why it has stopped.\n"
+                        .formatted(String.join(", ", silent));
+        if (status.hasQuorum()) {
+            return Optional.of(
+                    silent.contains(self)
+                            ? rejoin(self, status.raftLeader().orElseThrow().name())
+                            : start + replace(silent.getFirst()));
+        }
+        if (status.servers().size() == 1) {
+            return Optional.of(RESTORE);
+        }
+        if (2 * silent.size() < status.servers().size()) {
+            return Optional.of(start);
+        }
+        return Optional.of(
+                start
+                        + """
+                If too many are lost for good, run this on one server that still has its data. It says what may be lost, and asks first:
+                    trireme recover
+                If all servers have new addresses, add --address with that server's new one.
+                """
+                        + RESTORE);
+    }
+
+    private static String replace(String lost) {
+        return """
+                If %1$s is lost for good, run these here, and the printed join command on its replacement:
+                    trireme store member remove %1$s
+                    trireme token create --server --node %1$s
+                """
+                .formatted(lost);
+    }
+
+    private static String rejoin(String self, String leader) {
+        return """
+                The cluster works without this server. If it cannot start, run these on %2$s:
+                    trireme store member remove %1$s    # if `trireme status` lists it there
+                    trireme token create --server --node %1$s
+                Then run `trireme leave --force` here, which sets its data aside, and the printed join command.
+                """
+                .formatted(self, leader);
+    }
+}

@@ -1,0 +1,69 @@
+package io.trireme.deploy.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+final class RecoveryAdviceTest {
+    /** The commands for servers s1, s2, … in these Raft roles, as s1's machine shows them. */
+    private static List<String> commands(String... roles) {
+        var servers =
+                IntStream.range(0, roles.length)
+                        .mapToObj(
+                                i ->
+                                        new ServerStatus(
+                                                "s" + (i + 1),
+                                                Optional.empty(),
+                                                "host:1",
+                                                false,
+                                                "",
+                                                Optional.of(roles[i])
+                                                        .filter(role -> !role.equals("down"))
+                                                        .map(
+                                                                role ->
+                                                                        new ServerStatus.Raft(
+                                                                                role,
+                                                                                1,
+                                                                                "",
+                                                                                Duration.ZERO,
+                                                                                1,
+                                                                                0,
+                                                                                1,
+                                                                                false)),
+                                                new TreeMap<>()))
+                        .toList();
+        return RecoveryAdvice.find(ClusterStatus.of(servers), "s1")
+                .orElse("")
+                .lines()
+                .filter(line -> line.startsWith(" "))
+                .map(String::strip)
+                .toList();
+    }
+
+    @Test
+    void lostQuorumNamesTheRecoveryBeforeTheRestore() {
+        assertEquals(
+                List.of("trireme recover", "trireme init --restore URL --recovery-key FILE"),
+                commands("follower", "down", "down"));
+    }
+
+    @Test
+    void lostServerIsReplaced() {
+        assertEquals(
+                List.of(
+                        "trireme store member remove s3",
+                        "trireme token create --server --node s3"),
+                commands("leader", "follower", "down"));
+    }
+
+    @Test
+    void electionAmongAMajorityNeedsNoCommand() {
+        assertEquals(List.of(), commands("candidate", "follower", "down"));
+    }
+}
