@@ -98,7 +98,7 @@ tuning() {
     # Its disk faults keep the servers' files in the heap.
     chaos) common+=(-Xms16m "-Xmx${TRIREME_HEAP_MAX:-2g}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
     # These generate RSA keys, or hash and encrypt a large file, which is slow without C2. Nothing else in them repays it.
-    up | init | pki | store | backup | upgrade) common+=(-Xms8m -Xmx128m -XX:+UseSerialGC -XX:MaxInlineLevel=2
+    up | init | pki | store | backup | recover | upgrade) common+=(-Xms8m -Xmx128m -XX:+UseSerialGC -XX:MaxInlineLevel=2
       -XX:Tier4InvocationThreshold=500000 -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000
       -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,java.math.BigInteger::*ontgomery*,0.001'
       '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.'{GCTR,GHASH,GaloisCounterMode,CounterMode}'::*,0.001') ;;

@@ -24,6 +24,7 @@ import io.trireme.deploy.command.LeaveCommand;
 import io.trireme.deploy.command.LogsCommand;
 import io.trireme.deploy.command.OperationCommand;
 import io.trireme.deploy.command.PkiCommand;
+import io.trireme.deploy.command.RecoverCommand;
 import io.trireme.deploy.command.RelayCommand;
 import io.trireme.deploy.command.RestartCommand;
 import io.trireme.deploy.command.SecretsCommand;
@@ -60,6 +61,7 @@ import java.util.Arrays;
             InitCommand.class,
             JoinCommand.class,
             LeaveCommand.class,
+            RecoverCommand.class,
             KubeconfigCommand.class,
             UpCommand.class,
             StatusCommand.class,

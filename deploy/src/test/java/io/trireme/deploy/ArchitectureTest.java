@@ -37,7 +37,7 @@ final class ArchitectureTest {
                                     "address|archive|backup|certificates|check|console|encryption"),
                             packages("history|images|importing|join|logging|loop|loopback"),
                             packages(
-                                    "addons|operations|restart|rotation|settings|timeline|upgrade"),
+                                    "addons|operations|recovery|restart|rotation|settings|timeline|upgrade"),
                             packages(
                                     "memory|monitoring|roles|scheduling|status|store|support|virtualip"))
                     .layer("configuration")

@@ -171,7 +171,9 @@ public final class AddressChange {
         } catch (IOException e) {
             throw new IOException(
                     e.getMessage()
-                            + "; the configuration is unchanged; repeat the command when the other servers have a leader",
+                            + "; the configuration is unchanged; repeat the command when the other servers have a leader. If they are lost, or have all moved too, run `trireme recover --address "
+                            + host
+                            + "` on one server",
                     e);
         }
         if (outcome instanceof MembershipOutcome.Refused refused) {

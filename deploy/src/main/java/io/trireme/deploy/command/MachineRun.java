@@ -47,15 +47,18 @@ final class MachineRun {
     int run(Task task) throws IOException, InterruptedException {
         try (var machine =
                 Machine.open(MachineRun::parseAgent, this::say, timeout, InstantSource.system())) {
-            Object report = task.run(machine);
-            if (format.isJson()) {
-                format.print(spec.commandLine().getOut(), report);
-            }
+            print(task.run(machine));
             return 0;
         } catch (AgentConfigException e) {
             throw new ConfigException(e.getMessage(), e);
         } catch (ApiClientException | ApiUnreachableException e) {
             throw new IOException("a request to the cluster failed: " + e.getMessage(), e);
+        }
+    }
+
+    void print(Object report) {
+        if (format.isJson()) {
+            format.print(spec.commandLine().getOut(), report);
         }
     }
 

@@ -126,13 +126,18 @@ public final class SetAddressCommand implements Callable<Integer> {
         }
     }
 
-    private String requireHost() {
+    static String parseHost(String address) {
         String host = address.replaceFirst("^\\[(.*)]$", "$1");
         Optional<IpAddress> ip = IpAddress.findStrict(host);
         if (ip.isPresent() ? ip.get().isUnspecified() : !HOST_NAME.matcher(host).matches()) {
             throw new ConfigException(
                     "\"" + address + "\" is not a machine's IP address or host name; give no port");
         }
+        return host;
+    }
+
+    private String requireHost() {
+        String host = parseHost(address);
         if (!force) {
             try (var socket = new ServerSocket()) {
                 socket.bind(new InetSocketAddress(host, 0));

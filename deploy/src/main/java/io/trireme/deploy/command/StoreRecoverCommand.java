@@ -224,12 +224,11 @@ public final class StoreRecoverCommand implements Callable<Integer> {
                 .printf(
                         """
 
-    The CAs, keys and settings are sealed in %s. To create the new cluster on this machine:
-      cp %s recovery.key
-      trireme leave --force
+    The CAs, keys and settings are sealed in %s. Copy both files and %s to an empty machine, and run:
       trireme init --restore %s --recovery-key recovery.key
     For servers that were set up by hand, copy the three files to each, and run:
       trireme store restore %3$s --recovery-key recovery.key --config NEW-SERVER.yaml
+                        To keep the surviving machine and its pods, run `trireme recover` on it instead.
     """,
                         secrets,
                         ShellText.quoted(RecoveryKey.file(config.pkiDir()).toString()),

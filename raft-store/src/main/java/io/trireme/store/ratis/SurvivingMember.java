@@ -62,13 +62,24 @@ public final class SurvivingMember implements AutoCloseable {
     public static SurvivingMember open(Path root) throws IOException {
         DataFolder folder = DataFolder.existing(root);
         DataFolder.Identity identity = folder.identity();
+        Path group = requireGroup(folder, identity);
+        return new SurvivingMember(identity, group, folder, LogLock.take(folder, group));
+    }
+
+    /** Like {@link #content}, without the lock, for a member that runs but receives no entries. */
+    public static Content peek(Path root) throws IOException {
+        DataFolder folder = DataFolder.existing(root);
+        return content(folder, requireGroup(folder, folder.identity()));
+    }
+
+    private static Path requireGroup(DataFolder folder, DataFolder.Identity identity) {
         Path group =
                 folder.raft()
                         .resolve(PeerProtocol.groupId(identity.clusterId()).getUuid().toString());
         if (!Files.isDirectory(group.resolve("current"))) {
             throw new DataFolderException("the raft log in " + group + " is missing");
         }
-        return new SurvivingMember(identity, group, folder, LogLock.take(folder, group));
+        return group;
     }
 
     public String clusterId() {
@@ -91,6 +102,10 @@ public final class SurvivingMember implements AutoCloseable {
 
     /** Reads the files' sizes and the end of the log, which takes a moment. */
     public Content content() throws IOException {
+        return content(folder, group);
+    }
+
+    private static Content content(DataFolder folder, Path group) throws IOException {
         Optional<Path> checkpoint = Snapshots.newest(group.resolve("sm"));
         TermIndex received = checkpoint.map(Snapshots::entryOf).orElse(TermIndex.valueOf(0, -1));
         TermIndex last =

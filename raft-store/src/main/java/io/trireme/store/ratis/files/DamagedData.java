@@ -16,6 +16,9 @@ import java.util.stream.Stream;
  * the data directory may be a mount point. Every operation can be repeated after a crash.
  */
 public final class DamagedData {
+    /** The prefix of the subdirectory in which a recovery from a lost quorum keeps the old data. */
+    public static final String BEFORE_RECOVERY = "before-recovery-";
+
     private static final String PREFIX = "damaged-";
     private static final String IDENTITY = "member";
     private static final Set<String> STAYING =
@@ -89,8 +92,10 @@ public final class DamagedData {
                 .toList();
     }
 
-    private static boolean isCopy(Path file) {
-        return file.getFileName().toString().startsWith(PREFIX);
+    /** Whether a file of a data directory is old data that a repair or a recovery has set aside. */
+    public static boolean isCopy(Path file) {
+        return Stream.of(PREFIX, BEFORE_RECOVERY)
+                .anyMatch(file.getFileName().toString()::startsWith);
     }
 
     private static List<Path> list(Path directory) throws IOException {

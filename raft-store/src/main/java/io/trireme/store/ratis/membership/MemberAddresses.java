@@ -34,8 +34,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Changes a member's address from outside its process, which need not run. It calls the other
- * members' peer ports with the member's own certificate.
+ * Queries the members and changes a member's address from outside its process, which need not run.
+ * It calls the other members' peer ports with the member's own certificate.
  */
 public final class MemberAddresses implements AutoCloseable {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
@@ -190,6 +190,17 @@ public final class MemberAddresses implements AutoCloseable {
             }
         }
         return silent;
+    }
+
+    /** The end of a member's log; empty if it does not respond as a member of this cluster. */
+    public Optional<LogEnd> findLogEnd(String id) {
+        try {
+            var log = describe(id).getLogInfoProto();
+            var last = log.hasLastEntry() ? log.getLastEntry() : log.getLastSnapshot();
+            return Optional.of(new LogEnd(last.getTerm(), last.getIndex()));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
     }
 
     private GroupInfoReply describe(String id) throws IOException {

@@ -1,0 +1,75 @@
+package io.trireme.deploy.install;
+
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.config.ShellText;
+import io.trireme.deploy.join.ClusterTokens;
+import io.trireme.deploy.join.JoinClient;
+import io.trireme.deploy.join.JoinObjects;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The {@code join} commands that complete a recovered cluster.
+ *
+ * @param formerServers by name. Each token lets a machine take over that Node, at any address, so
+ *     that its labels and local volumes stay
+ */
+public record RejoinCommands(
+        SortedMap<String, String> formerServers, String server, String worker) {
+    private static final Duration LIFETIME = Duration.ofHours(24);
+
+    static RejoinCommands create(
+            Machine machine, ServerConfig config, JoinClient admin, List<String> former)
+            throws IOException, InterruptedException {
+        Waiter waiter = machine.waiter();
+        waiter.until(
+                "the first write",
+                () -> JoinObjects.ensure(admin.api(), config.apiForClients(), config.clientCa()));
+        var tokens = new ClusterTokens(admin.api(), config.pkiDir());
+        var expiration = Optional.of(machine.now().plus(LIFETIME));
+        var byName = new TreeMap<String, String>();
+        for (String name : former) {
+            byName.put(
+                    name,
+                    waiter.get("a token", () -> tokens.create(true, expiration, Optional.of(name)))
+                                    .command(config.apiAdvertise())
+                            + " --name "
+                            + ShellText.quoted(name));
+        }
+        return new RejoinCommands(
+                byName,
+                waiter.get("a token", () -> tokens.create(true, expiration))
+                        .command(config.apiAdvertise()),
+                waiter.get("a token", () -> tokens.create(false, expiration))
+                        .command(config.apiAdvertise()));
+    }
+
+    /** The next steps, for the operator. */
+    public String describe() {
+        var text =
+                new StringBuilder(
+                        "\nThe cluster works again. It survives no failure until it has three servers.\n");
+        formerServers.forEach(
+                (name, command) ->
+                        text.append(
+                                "\nOn %s after `trireme leave --force`, or on its replacement:\n    %s\n"
+                                        .formatted(name, command)));
+        return text
+                + """
+
+                On a server with a new name:
+                    %s
+
+                Workers return by themselves. If this server's address has changed, run this on each:
+                    %s
+
+                Add the options of each machine's first join. The tokens expire in %d hours.
+                For a machine that will not return, run: kubectl delete node NAME"""
+                        .formatted(server, worker, LIFETIME.toHours());
+    }
+}

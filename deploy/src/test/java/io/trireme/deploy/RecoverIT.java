@@ -1,0 +1,181 @@
+package io.trireme.deploy;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trireme.deploy.config.ConfigText;
+import io.trireme.deploy.config.ServerConfig;
+import io.trireme.deploy.recovery.RecoveredConfig;
+import io.trireme.deploy.recovery.StoreReplacement;
+import io.trireme.store.Bytes;
+import io.trireme.store.RangeOutcome;
+import io.trireme.store.RangeRequest;
+import io.trireme.store.Store;
+import io.trireme.store.StoreException;
+import io.trireme.store.Transaction;
+import io.trireme.store.ratis.RatisStore;
+import io.trireme.store.ratis.SurvivingMember;
+import io.trireme.store.ratis.files.DataFolderException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** {@code trireme recover}, with members in this process. */
+@Timeout(300)
+final class RecoverIT {
+    private static final String SURVIVOR = "server-1";
+    private static final Bytes KEY = Bytes.utf8("/key");
+
+    @TempDir private Path directory;
+    private final CommandRun command = new CommandRun();
+
+    private Path file() {
+        return directory.resolve(SURVIVOR).resolve("server.yaml");
+    }
+
+    private ServerConfig config() {
+        return ServerConfig.load(file(), List.of());
+    }
+
+    private String[] recover(String... options) {
+        return Stream.concat(Stream.of("recover", "--config=" + file()), Stream.of(options))
+                .toArray(String[]::new);
+    }
+
+    private static void write(Store store, String value) {
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(StoreException.class)
+                .untilAsserted(() -> store.commit(Transaction.put(KEY, Bytes.utf8(value))));
+        requireValue(store, value);
+    }
+
+    private static void requireValue(Store store, String value) {
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(StoreException.class)
+                .untilAsserted(
+                        () ->
+                                assertEquals(
+                                        value,
+                                        ((RangeOutcome.Found) store.range(RangeRequest.of(KEY)))
+                                                .entries()
+                                                .getFirst()
+                                                .value()
+                                                .toUtf8()));
+    }
+
+    @Test
+    void onlyTheBestRespondingServerOfAMinorityRecovers() throws IOException {
+        try (var members = LocalMembers.of(directory, 5)) {
+            var stores =
+                    IntStream.rangeClosed(1, 5).mapToObj(i -> members.open("server-" + i)).toList();
+            stores.forEach(store -> write(store, "first"));
+            write(stores.getFirst(), "received");
+            members.close(SURVIVOR);
+            String before = Files.readString(file()) + "# a comment\n";
+            Files.writeString(file(), before);
+            command.assertSaid(78, "are enough for a quorum", recover("--yes"));
+
+            write(stores.get(1), "missed");
+            List.of("server-3", "server-4", "server-5").forEach(members::close);
+            command.assertSaid(78, "server-2 has newer data", recover("--yes"));
+
+            members.close("server-2");
+            command.assertSaid(2, "pass --yes", recover());
+            command.assertSaid(
+                    78, "cannot listen on 192.0.2.99", recover("--yes", "--address=192.0.2.99"));
+            assertEquals(0, command.run(recover("--dry-run")), command.err::toString);
+            assertEquals(before, Files.readString(file()));
+
+            String oldId = config().clusterId();
+            assertEquals(
+                    0, command.run(recover("--yes", "--address=127.0.0.2")), command.err::toString);
+
+            RatisStore store = members.open(SURVIVOR);
+            requireValue(store, "received");
+            write(store, "alone");
+            assertTrue(store.currentRevision().value() > 1_000_000_000);
+            assertEquals(List.of(oldId), store.history().ancestors());
+            assertEquals("127.0.0.2", config().raftBind().host());
+            assertTrue(Files.readString(file()).contains("# a comment"));
+            requireOldStore(oldId);
+        }
+    }
+
+    /**
+     * @param stage how far the interrupted run got: 0 built the new store, 1 wrote the
+     *     configuration, 2 moved a part of the old store, and 3 a part of the new one
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void interruptedRecoveryIsFinishedByTheNextRun(int stage) throws IOException {
+        try (var members = LocalMembers.of(directory, 1)) {
+            write(members.open(SURVIVOR), "kept");
+            members.close(SURVIVOR);
+            String oldId = config().clusterId();
+            interruptAt(stage);
+            if (stage > 0) {
+                assertThrows(DataFolderException.class, () -> members.open(SURVIVOR));
+            }
+
+            assertEquals(0, command.run(recover("--yes")), command.err::toString);
+
+            requireValue(members.open(SURVIVOR), "kept");
+            requireOldStore(oldId);
+            assertFalse(Files.exists(config().dataDir().resolve("recovering")));
+        }
+    }
+
+    private void interruptAt(int stage) throws IOException {
+        Path data = config().dataDir();
+        ConfigText text = RecoveredConfig.alone(ConfigText.read(file()), config(), "next");
+        var replacement = new StoreReplacement(text.load());
+        try (var survivor = SurvivingMember.open(data)) {
+            replacement.prepare(survivor, 1000, Instant.EPOCH);
+        }
+        Path built;
+        try (var work = Files.list(data.resolve("recovering"))) {
+            built = work.findFirst().orElseThrow();
+        }
+        if (stage > 0) {
+            Files.writeString(file(), text.text());
+        }
+        if (stage == 2) {
+            Files.move(
+                    data.resolve("member"),
+                    Files.createDirectory(built.resolveSibling("old")).resolve("member"));
+        }
+        if (stage == 3) {
+            replacement.finish();
+            Files.move(data.resolve("member"), Files.createDirectories(built).resolve("member"));
+        }
+    }
+
+    private void requireOldStore(String clusterId) throws IOException {
+        try (var old = SurvivingMember.open(new StoreReplacement(config()).kept())) {
+            assertEquals(clusterId, old.clusterId());
+            assertEquals(
+                    1,
+                    old.backup(
+                                    directory.resolve("scratch"),
+                                    directory.resolve("backup"),
+                                    Instant.EPOCH)
+                            .backup()
+                            .keys());
+        }
+    }
+}
