@@ -20,6 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 
 /** The commands of docs/install.md on three empty machines. Each test builds on the one before. */
@@ -205,6 +206,76 @@ final class InstallIT {
 
         assertNotEquals(before, succeed(THIRD, pid));
         assertEquals("node-1=True node-2=True node-3=True", nodes());
+    }
+
+    @Test
+    @Order(7)
+    void manualsRecoveryFromALostQuorumKeepsPodsSecretsAndCredentials() throws Exception {
+        String survivor = "node-2";
+        succeed(
+                survivor,
+                "kubectl create secret generic kept --from-literal=a=b && trireme kubeconfig >/tmp/old");
+        String before = startPod(survivor, "on-survivor") + startPod(THIRD, "on-worker");
+        Result needless = machines.type(survivor, "trireme recover --yes");
+        assertTrue(needless.err().contains("the cluster has a quorum"), needless::describe);
+        succeed(FIRST, "kill -9 $(cut -d' ' -f1 /run/trireme-server.pid /run/trireme-agent.pid)");
+        await().atMost(TestNamespace.LIMIT)
+                .until(
+                        () ->
+                                machines.type(survivor, "trireme status")
+                                        .out()
+                                        .contains("    trireme recover\n"));
+
+        var procedure =
+                new Procedure(machines::type, "A lost quorum", Map.of())
+                        .on("the survivor", survivor);
+
+        assertEquals(
+                "Yg==",
+                succeed(
+                        survivor,
+                        "kubectl --kubeconfig=/tmp/old get secret kept -o jsonpath={.data.a}"));
+        var _ = startPod(THIRD, "later-on-worker") + startPod(survivor, "later-on-survivor");
+        assertEquals(before, container("on-survivor") + container("on-worker"));
+        Result returned = machines.type(FIRST, "trireme server --config /etc/trireme/server.yaml");
+        assertEquals(70, returned.exit(), returned::describe);
+        procedure.on("each former server that returns", FIRST).requireFinished();
+        assertEquals(List.of("node-1", "node-2"), voters());
+        assertEquals("node-1=True node-2=True node-3=True", nodes());
+    }
+
+    @Test
+    @Order(8)
+    void storeAndKeysThatLeaveHasSetAsideBecomeABackupThatRestores() throws Exception {
+        new Procedure(
+                        machines::type,
+                        "A backup from a stopped server's data",
+                        Map.of("TIME", "*", "FILE", "/tmp/left"))
+                .on("the machine that has left", FIRST)
+                .requireFinished();
+
+        succeed(
+                FIRST,
+                "trireme backup verify /tmp/left --recovery-key /etc/trireme/left-*/pki/recovery.key");
+    }
+
+    /** Returns the id of its container. */
+    private static String startPod(String node, String name) throws Exception {
+        succeed(
+                "node-2",
+                """
+                kubectl run %1$s --image=localhost/trireme/busybox:1 --overrides='{"spec":{"nodeName":"%2$s"}}' -- sleep 9999 &&
+                kubectl wait --for=condition=Ready pod/%1$s --timeout=120s"""
+                        .formatted(name, node));
+        return container(name);
+    }
+
+    private static String container(String pod) throws Exception {
+        return succeed(
+                "node-2",
+                "kubectl get pod "
+                        + pod
+                        + " -o 'jsonpath={.status.containerStatuses[0].containerID}'");
     }
 
     private static List<String> voters() throws IOException, InterruptedException {

@@ -85,7 +85,7 @@ final class SystemdInstallIT {
 
     private static SystemdMachines machines;
 
-    private interface Step {
+    interface Step {
         void runOn(String machine) throws Exception;
     }
 
@@ -98,11 +98,15 @@ final class SystemdInstallIT {
 
     /** Boots the machines, installs the package on them, and returns its file. */
     static Path install(SystemdMachines machines) throws Exception {
+        return install(machines, NAMES);
+    }
+
+    static Path install(SystemdMachines machines, List<String> names) throws Exception {
         String deb = System.getProperty("install.deb");
         assertNotNull(deb, "run `./trireme package deb`, and pass its file as -Dinstall.deb");
         Path debian = SystemdMachines.requireDebian();
         atOnce(
-                NAMES,
+                names,
                 machine -> {
                     machines.create(machine, debian);
                     Files.copy(Path.of(deb), machines.file(machine, "/opt/trireme.deb"));
@@ -238,7 +242,7 @@ final class SystemdInstallIT {
                 done | xargs""");
     }
 
-    private static void atOnce(List<String> names, Step step) throws Exception {
+    static void atOnce(List<String> names, Step step) throws Exception {
         List<Callable<Void>> steps =
                 names.stream()
                         .<Callable<Void>>map(

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Three Debian machines whose process 1 is systemd, with systemd-networkd and systemd-resolved.
- * They share the host's kernel. Their only network is a bridge that has no link to the host's.
+ * Debian machines whose process 1 is systemd, with systemd-networkd and systemd-resolved. They
+ * share the host's kernel. Their only network is a bridge that has no link to the host's.
  */
 final class SystemdMachines implements AutoCloseable {
     static final List<String> NAMES = List.of("machine-1", "machine-2", "machine-3");
@@ -26,12 +26,13 @@ final class SystemdMachines implements AutoCloseable {
     private static final Path SCRIPTS =
             Path.of("src/test/resources/io/trireme/chaos/nodes").toAbsolutePath();
     private static final String SUBNET = "172.31.0.";
-    private static final String GATEWAY = SUBNET + 254;
+    static final String GATEWAY = SUBNET + 254;
 
     private final Path directory;
     private final RunningCommand lan;
     private final ExitHook atExit;
     private final Map<String, RunningCommand> boots = new ConcurrentHashMap<>();
+    private volatile String subnet = SUBNET;
 
     private SystemdMachines(Path directory, RunningCommand lan) {
         this.directory = directory;
@@ -76,6 +77,11 @@ final class SystemdMachines implements AutoCloseable {
     /** Boots a new machine from a copy of a root file system. */
     void create(String machine, Path debian) throws IOException, InterruptedException {
         Programs.HOST.output("cp", "-a", "--reflink=auto", debian + "/.", file(machine, "/") + "/");
+        configureNetwork(machine);
+        boot(machine);
+    }
+
+    private void configureNetwork(String machine) throws IOException {
         Files.writeString(
                 file(machine, "/etc/systemd/network/lan.network"),
                 """
@@ -86,8 +92,35 @@ final class SystemdMachines implements AutoCloseable {
                 Gateway=%2$s
                 DNS=%2$s
                 """
-                        .formatted(SUBNET + number(machine), GATEWAY));
-        boot(machine);
+                        .formatted(presentAddress(machine), subnet + 254));
+    }
+
+    /**
+     * Gives all machines addresses with this prefix from their next boot. The old gateway stays
+     * reachable.
+     */
+    void moveTo(String prefix) throws IOException, InterruptedException {
+        subnet = prefix;
+        onLan().output("ip", "address", "add", prefix + "254/24", "dev", "lan");
+        for (String machine : boots.keySet()) {
+            configureNetwork(machine);
+        }
+    }
+
+    String presentAddress(String machine) {
+        return subnet + number(machine);
+    }
+
+    void cutPower(String machine) throws InterruptedException {
+        ProcessHandle.of(boots.get(machine).pid()).ifPresent(ProcessHandle::destroy);
+        boots.get(machine).await(TestNamespace.LIMIT);
+    }
+
+    /** Cuts a machine's power, and deletes its disk. */
+    void destroy(String machine) throws IOException, InterruptedException {
+        cutPower(machine);
+        boots.remove(machine);
+        FileTree.delete(file(machine, "/"));
     }
 
     /** Reboots a machine as its administrator does, and waits until all its units have started. */
@@ -105,6 +138,13 @@ final class SystemdMachines implements AutoCloseable {
     }
 
     private void boot(String machine) throws IOException, InterruptedException {
+        bootWithFailures(machine);
+        type(machine, "systemctl is-system-running --wait || ! systemctl --failed")
+                .requireSuccess();
+    }
+
+    /** Boots a machine until it has its network. Its other units may fail. */
+    void bootWithFailures(String machine) throws IOException, InterruptedException {
         RunningCommand boot =
                 Programs.HOST.start(
                         SCRIPTS + "/systemd-machine.sh",
@@ -121,8 +161,7 @@ final class SystemdMachines implements AutoCloseable {
         if (!boot.alive()) {
             throw new AssertionError(boot.await(TestNamespace.LIMIT).describe());
         }
-        type(machine, "systemctl is-system-running --wait || ! systemctl --failed")
-                .requireSuccess();
+        type(machine, "systemctl start network-online.target").requireSuccess();
     }
 
     /** The host's path to a file on a machine's disk. */
@@ -182,7 +221,7 @@ final class SystemdMachines implements AutoCloseable {
     }
 
     private static int number(String machine) {
-        return NAMES.indexOf(machine) + 1;
+        return Integer.parseInt(machine.substring("machine-".length()));
     }
 
     /** Writes the journal of each running machine, for people to read after a failure. */
