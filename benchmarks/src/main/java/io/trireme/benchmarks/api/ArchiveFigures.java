@@ -27,7 +27,8 @@ public final class ArchiveFigures {
         IDLE,
         HISTORY,
         RESTORE,
-        VERIFY
+        VERIFY,
+        RECOVER
     }
 
     private ArchiveFigures() {}
@@ -81,6 +82,14 @@ public final class ArchiveFigures {
                                             120,
                                             "s",
                                             LargeArchives.restoreSeconds(root, given.count("mib")));
+                            case RECOVER ->
+                                    report(
+                                            "recover to the first write, with "
+                                                    + RecoveryTime.MIB
+                                                    + " MiB of objects",
+                                            60,
+                                            "s",
+                                            RecoveryTime.seconds(root));
                             case VERIFY ->
                                     report(
                                             "backup verify of "
