@@ -152,6 +152,8 @@ tests:
     input_series:
       - {series: 'trireme_archive_offsite_enabled{job="bad",instance="a"}', values: 1x30}
       - {series: 'trireme_archive_offsite_timestamp_seconds{job="bad",instance="a"}', values: 60x30}
+      - {series: 'trireme_archive_offsite_enabled{job="fast-clock",instance="a"}', values: 1x30}
+      - {series: 'trireme_archive_offsite_timestamp_seconds{job="fast-clock",instance="a"}', values: 7200x30}
       - {series: 'trireme_archive_offsite_enabled{job="good",instance="uploader"}', values: 1x30}
       - {series: 'trireme_archive_offsite_timestamp_seconds{job="good",instance="uploader"}', values: 0+60x30}
       - {series: 'trireme_archive_offsite_enabled{job="good",instance="other"}', values: 1x30}
@@ -167,6 +169,8 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: bad, severity: ticket}
+            exp_annotations: {summary: "Recent changes are not off site. `trireme status` says why."}
+          - exp_labels: {job: fast-clock, severity: ticket}
             exp_annotations: {summary: "Recent changes are not off site. `trireme status` says why."}
       - alertname: TriremeArchiveFailing
         eval_time: 20m

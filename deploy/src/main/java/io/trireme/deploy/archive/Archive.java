@@ -100,7 +100,7 @@ public final class Archive implements AutoCloseable {
                                                 follower,
                                                 () ->
                                                         ArchiveStatus.firstReason(
-                                                                offReason(), following.problem())));
+                                                                offReason(), pauseReason())));
     }
 
     /**
@@ -143,8 +143,7 @@ public final class Archive implements AutoCloseable {
                         .orElse(0);
         return new ArchiveStatus(
                 offReason(),
-                ArchiveStatus.firstReason(
-                        following.problem(), maintenance.problem(), sealer.problem()),
+                ArchiveStatus.firstReason(pauseReason(), maintenance.problem(), sealer.problem()),
                 starts.stream().findFirst(),
                 catalog.sizeBytes(),
                 starts.stream().skip(1).reduce((_, later) -> later),
@@ -220,6 +219,12 @@ public final class Archive implements AutoCloseable {
             }
         }
         return SECOND;
+    }
+
+    private String pauseReason() {
+        return follower.isStalled()
+                ? "it has made no progress for a minute; check the disk of " + files.directory()
+                : following.problem();
     }
 
     /** Why this server keeps no archive; empty if it does. */

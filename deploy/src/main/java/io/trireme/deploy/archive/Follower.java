@@ -68,6 +68,8 @@ final class Follower {
     private final AtomicLong gaps = new AtomicLong();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition advanced = lock.newCondition();
+    private final Countdown stall = new Countdown(Duration.ofMinutes(1));
+    private volatile boolean watching;
     private boolean started;
     private boolean outrun;
 
@@ -103,6 +105,11 @@ final class Follower {
         restartWanted = true;
     }
 
+    /** Whether a call to the disk does not return, which no exception reports. */
+    boolean isStalled() {
+        return watching && stall.isOver();
+    }
+
     long gaps() {
         return gaps.get();
     }
@@ -130,8 +137,11 @@ final class Follower {
         }
         try (Watch watch = store.watch(ALL, new Revision(start.last() + 1))) {
             onFollowing.run();
+            stall.restart();
+            watching = true;
             long checkedNanos = System.nanoTime();
             while (accept(watch.poll(FLUSH.dividedBy(2)))) {
+                stall.restart();
                 if (System.nanoTime() - checkedNanos > FLUSH.toNanos()) {
                     checkedNanos = System.nanoTime();
                     fulls.requireRoom(0);
@@ -141,6 +151,7 @@ final class Follower {
                 }
             }
         } finally {
+            watching = false;
             stop();
         }
     }

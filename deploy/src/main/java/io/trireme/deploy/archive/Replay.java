@@ -182,6 +182,12 @@ public final class Replay {
 
     /** It is the first file to be opened, so a wrong key is not taken for damage. */
     private byte[] readSecrets(long revision) throws IOException {
+        if (catalog.findNewest(ArchiveFile.Kind.UNSEALED)
+                .filter(marker -> marker.last() <= revision)
+                .isPresent()) {
+            progress.accept(
+                    "warning: the server could not seal its keys at that time, so the restore gets earlier ones");
+        }
         List<ArchiveFile> candidates = catalog.secretsForRestore(revision);
         if (candidates.isEmpty()) {
             throw new ConfigException(source.url() + " has no file of sealed secrets");

@@ -144,7 +144,7 @@ final class Uploader implements AutoCloseable {
         try (var storage = Storage.open(url().resolve("trireme-probe"))) {
             var _ = parts.sealer().requireKey();
             storage.list("", (_, _) -> false);
-            return follower.isFollowing();
+            return follower.isFollowing() && pauseReason.get().isEmpty();
         } catch (IOException | ConfigException e) {
             log.atDebug().setCause(e).log("cannot upload in place of the Raft leader");
             return false;
@@ -202,18 +202,9 @@ final class Uploader implements AutoCloseable {
     }
 
     private Duration sendNext(Transfer held) throws IOException, InterruptedException {
-        // While a new recovery key waits for its full backup, the old key's last file stays the
-        // newest.
-        newest =
-                held.findRestorableEnd()
-                        .or(
-                                () ->
-                                        newest.filter(
-                                                file ->
-                                                        file.last()
-                                                                <= held.remote()
-                                                                        .catalog()
-                                                                        .lastRevision()));
+        // The old recovery key's last file stays the newest until the new key has a full backup.
+        long last = held.remote().catalog().lastRevision();
+        newest = held.findRestorableEnd().or(() -> newest.filter(file -> file.last() <= last));
         Transfer.Outcome outcome = held.sendNext();
         newest = held.findRestorableEnd().or(() -> newest);
         if (outcome == Transfer.Outcome.CAUGHT_UP) {
@@ -231,7 +222,7 @@ final class Uploader implements AutoCloseable {
 
     private Duration maintain() throws IOException, InterruptedException {
         Optional<Transfer> held = transfer;
-        if (held.isPresent() && changes.problem().isEmpty()) {
+        if (held.isPresent()) {
             maintain(held.get());
         }
         return SECOND;
@@ -239,18 +230,22 @@ final class Uploader implements AutoCloseable {
 
     private void maintain(Transfer held) throws IOException, InterruptedException {
         long floor = parts.purgeFloor().get().value();
-        boolean sent = held.sendFull();
-
         Optional<ArchiveFile> end = held.findRestorableEnd();
-        if (end.isEmpty()) {
-            return;
-        }
-        if (sent || floor > purged || expiry.isOver()) {
+        // Also while uploads fail: they may be waiting for the space.
+        if (expiry.isOver() || (floor > purged && end.isPresent())) {
             held.remote().expire(settings.offSiteRetention(), floor);
             expiry.restart();
-            purged = floor;
+            if (end.isPresent()) {
+                purged = floor;
+            }
         }
-        if (rehearsal.isDue()
+        if (!changes.problem().isEmpty()) {
+            return;
+        }
+        if (held.sendFull()) {
+            expiry.finish();
+        } else if (end.isPresent()
+                && rehearsal.isDue()
                 && held.remote().isOwnUpload(end.get())
                 && !rehearsal.run(held.remote().source(), end.get().last())) {
             follower.takeFull();

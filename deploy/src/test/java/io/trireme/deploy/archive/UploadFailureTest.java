@@ -2,6 +2,7 @@ package io.trireme.deploy.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trireme.deploy.pki.RecoveryKey;
 import io.trireme.store.Store;
 import io.trireme.store.StoreStatus;
 import io.trireme.store.memory.ForwardingStore;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -107,6 +109,35 @@ final class UploadFailureTest {
                                     .sealKeys(Duration.ofMillis(1200))
                                     .orElseThrow()
                                     .contains("there is no directory"));
+        }
+    }
+
+    @Test
+    void oldFilesAreDeletedWhileUploadsFail() throws IOException, InterruptedException {
+        var store = new InMemoryStore();
+        Path directory;
+        try (var server = site.server("a", store).start()) {
+            TestSite.upload(server, "old");
+            RecoveryKey first = server.key();
+            // Each new key brings a full backup.
+            for (RecoveryKey key : List.of(RecoveryKey.generate(), first)) {
+                key.write(server.recoveryKey());
+                TestSite.upload(server, key.id());
+            }
+            server.ahead = Duration.ofSeconds(5);
+            TestSite.upload(server, "new");
+            directory = TestArchive.files(site.directory(), "trireme-").getFirst();
+            assertEquals(3, TestArchive.files(directory, "full-").size());
+        }
+        Files.delete(directory.resolve("unfinished"));
+        Files.createFile(directory.resolve("unfinished"));
+
+        try (var server = site.server("a", store, "--archive-url-retention=1s").start()) {
+            TestArchive.await(
+                    () ->
+                            server.warnings().contains("is failing")
+                                    && TestArchive.files(directory, "full-").size() == 1);
+            assertEquals("new", site.restore(TestSite.LATEST, server.key()));
         }
     }
 }
