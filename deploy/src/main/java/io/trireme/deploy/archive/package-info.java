@@ -6,9 +6,18 @@
  * full-REVISION-REVISION-TIME     a backup, compressed
  * changes-LAST-AFTER-TIME         a segment: blocks of the revisions above AFTER, up to LAST
  * open-AFTER                      the segment that a server appends to
- * secrets-REVISION-REVISION-TIME  the CAs, keys and settings, sealed
+ * secrets-REVISION-REVISION-TIME  the CAs, keys and settings from REVISION on, sealed
+ * key-LAST-AFTER-TIME-ID          a marker: the recovery key of the revisions above AFTER
+ * jump-AFTER-AFTER-TIME-BEFORE    a marker: the time jumps after that revision
  * NAME.sealed                     any of these, off site
+ * unsealed-REVISION-REVISION-TIME a marker: the server could not seal its secrets
+ * position                        the store's position, in a server's own archive
+ * origin                          how the archive began, and which archives it succeeds
+ * last-segment                    the name of that file, in an off-site directory
  * </pre>
+ *
+ * <p>One directory holds one history. Secrets and markers are written before the changes that need
+ * them.
  *
  * <p>A full backup is deleted before its segments, and the newest chain only by a purge. A
  * transaction is never split between blocks. Values stay as the store has them, so Secrets stay
