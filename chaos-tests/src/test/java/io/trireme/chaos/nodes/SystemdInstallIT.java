@@ -151,6 +151,12 @@ final class SystemdInstallIT {
     void initAndTwoJoinsEnableAndStartTheUnits() throws Exception {
         assertEquals("disabled inactive disabled inactive", unitStates(FIRST));
 
+        succeed(FIRST, "mkdir /srv/disk; ln -sT /srv/disk /var/lib/trireme");
+        var linked = machines.type(FIRST, "trireme init" + OPTIONS);
+        assertEquals(78, linked.exit(), linked::describe);
+        assertTrue(linked.err().contains("/srv/disk /var/lib/trireme none bind"), linked::describe);
+        succeed(FIRST, "rm /var/lib/trireme");
+
         initAndJoin(machines);
 
         for (String machine : NAMES) {
@@ -210,6 +216,37 @@ final class SystemdInstallIT {
 
     @Test
     @Order(5)
+    void oneCommandAddsACertificateNameOnEveryServer() throws Exception {
+        succeed(FIRST, "trireme config set tls-san=k8s.example.org --yes");
+
+        for (String machine : NAMES) {
+            succeed(machine, "kubectl --tls-server-name=k8s.example.org get --raw /livez");
+        }
+    }
+
+    @Test
+    @Order(6)
+    void runnerRenewsTheKubeconfigAfterADiskWasMounted() throws Exception {
+        succeed(
+                THIRD,
+                """
+                systemctl stop trireme-server
+                cp -a /var/lib/trireme /srv/disk
+                mount --bind /srv/disk /var/lib/trireme
+                systemctl start trireme-server
+                runuser -u trireme -- trireme certificates renew --config /etc/trireme/server.yaml""");
+
+        await().untilAsserted(
+                        () ->
+                                succeed(
+                                        THIRD,
+                                        "grep -qF $(base64 -w0 /etc/trireme/pki/admin.crt) $KUBECONFIG"));
+        await().untilAsserted(
+                        () -> succeed(THIRD, "kubectl get nodes; trireme status --timeout=60s"));
+    }
+
+    @Test
+    @Order(7)
     void machineThatLeavesKeepsOnlyItsVolumes() throws Exception {
         succeed(SECOND, "trireme leave");
 

@@ -103,6 +103,7 @@ final class SystemdUpgradeIT {
     @Test
     @Order(1)
     void oneCommandUpgradesAllMachines() throws Exception {
+        succeed(FIRST, "apt-mark hold trireme");
         List<String> expected =
                 onEach(BUILDS).stream()
                         .map(one -> one.replaceAll("(?m)^(Version:|id=).*", "$0.next"))
@@ -111,6 +112,7 @@ final class SystemdUpgradeIT {
         assertEnds(0, ": finished", applyUnderWrites(variants.next()));
 
         assertEquals(expected, onEach(BUILDS));
+        assertEquals(List.of("trireme", "", ""), onEach("apt-mark showhold"));
         onEach("grep -qz ^VARIANT=next /proc/$(systemctl show -P MainPID trireme-server)/environ");
         assertFalse(succeed(FIRST, "ls /var/lib/trireme/backups/*.backup").isEmpty());
         await().untilAsserted(
