@@ -119,6 +119,9 @@ final class ConfigIT {
         assertHas(
                 "no such file",
                 run(78, "config", "set", "token-file=" + directory.resolve("none")));
+        assertHas(
+                "ReadWritePaths=",
+                run(78, "config", "set", "archive-url=" + directory.resolve("none").toUri()));
         Path wrong = Files.writeString(directory.resolve("wrong.yaml"), "kind: Wrong\n");
         for (String key :
                 List.of(

@@ -282,7 +282,7 @@ public final class Archive implements AutoCloseable {
                     throw new ConfigException(
                             "archive-url: "
                                     + path
-                                    + " is not a directory that the server can write");
+                                    + " is not a directory that the server can write; give it to the server's user, and under systemd add it to ReadWritePaths= with `systemctl edit trireme-server` and restart the server");
                 }
             }
         }
