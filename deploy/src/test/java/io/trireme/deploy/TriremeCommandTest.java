@@ -188,4 +188,14 @@ final class TriremeCommandTest {
                 "--pki-dir=" + folder,
                 "n");
     }
+
+    @Test
+    void initRejectsInputFromTheDirectoryThatItDeletes() {
+        command.assertSaid(
+                EXIT_CONFIG,
+                "move your files elsewhere",
+                "init",
+                "--restore=/var/lib/trireme-import/cluster.backup",
+                "--recovery-key=" + folder.resolve("none"));
+    }
 }

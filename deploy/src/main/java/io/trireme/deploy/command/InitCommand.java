@@ -27,7 +27,7 @@ import java.util.concurrent.Callable;
         name = "init",
         description = {
             "Creates a cluster with this machine as its first server and node, and prints the `trireme join` commands for the others.",
-            "Needs root and containerd. It can be run again, and leaves nothing behind if it fails."
+            "Needs root and containerd. It can be run again, and leaves nothing behind if it fails, except a restored cluster that is already serving."
         },
         sortOptions = false,
         abbreviateSynopsis = true,

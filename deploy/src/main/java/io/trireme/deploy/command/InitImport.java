@@ -1,6 +1,7 @@
 package io.trireme.deploy.command;
 
 import io.trireme.deploy.backup.RestorePoint;
+import io.trireme.deploy.config.ConfigException;
 import io.trireme.deploy.config.ShellText;
 import io.trireme.deploy.importing.Import;
 import io.trireme.deploy.importing.ImportedSettings;
@@ -55,6 +56,14 @@ final class InitImport {
     }
 
     void requireValid() {
+        for (String argument : spec.commandLine().getParseResult().originalArgs()) {
+            String value = argument.replaceFirst("^--[\\w-]+=", "");
+            if (Path.of(value).toAbsolutePath().normalize().startsWith(WORK)) {
+                throw new ConfigException(
+                        "`init` uses %s for temporary files, and deletes it; move your files elsewhere, and run the command from another directory"
+                                .formatted(WORK));
+            }
+        }
         if (isGiven() && spec.commandLine().getParseResult().hasMatchedOption("--restore")) {
             throw new ParameterException(
                     spec.commandLine(), "pass --import or --restore, not both");

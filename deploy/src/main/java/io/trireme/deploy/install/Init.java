@@ -25,6 +25,9 @@ public final class Init {
     private final MachineSpec spec;
     private final Optional<Restore> restore;
 
+    /** Whether this run has seen its server ready. */
+    private boolean served;
+
     public Init(Machine machine, MachineSpec spec, Optional<Restore> restore) {
         this.restore = restore;
         this.machine = machine;
@@ -58,7 +61,16 @@ public final class Init {
         // The CA does not exist yet, and the checks do not depend on its hash.
         machine.check(Optional.of(planned), agent(planned, new CaHash("0".repeat(64))))
                 .requirePassed();
-        return machine.install(record, () -> install(settings, tokenLifetime), () -> {});
+        return machine.install(
+                record, () -> install(settings, tokenLifetime), this::requireNoNewWrites);
+    }
+
+    /** The old cluster's nodes and clients have valid credentials, and may return at once. */
+    private void requireNoNewWrites() throws IOException {
+        if (served && restore.isPresent()) {
+            throw new IOException(
+                    "the restored cluster is serving, and may have writes that no backup has");
+        }
     }
 
     private JoinCommands install(ServerSettings settings, Optional<Duration> tokenLifetime)
@@ -75,6 +87,8 @@ public final class Init {
         machine.start(Service.SERVER);
         Waiter waiter = machine.waiter();
         try (var admin = Machine.adminOf(server)) {
+            waiter.until("the server to be ready", admin::requireReady);
+            served = true;
             machine.awaitServer(server, admin);
             waiter.until(
                     "the join roles",
@@ -104,8 +118,11 @@ public final class Init {
         MachineFiles files = machine.files();
         if (Files.exists(files.restoreMark())) {
             MachineFiles.delete(files.store());
+            MachineFiles.delete(files.pki());
         }
-        for (Path used : List.of(files.store(), files.adminKubeconfig())) {
+        // It is issued just before the configuration is written. The store may only be unmounted.
+        Path admin = ClusterPki.admin(files.pki()).certificate();
+        for (Path used : List.of(files.store(), files.adminKubeconfig(), admin)) {
             if (MachineFiles.hasContent(used)) {
                 throw new ConfigException(
                         "%s is missing, but %s exists; restore the file, or start over with `trireme leave --force`"

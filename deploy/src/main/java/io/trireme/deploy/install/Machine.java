@@ -408,6 +408,7 @@ public final class Machine implements AutoCloseable {
             throws IOException, InterruptedException {
         boolean isNew = record.isNew(files);
         boolean hadBackups = Files.exists(files.backups());
+        boolean hadAuditLog = MachineFiles.hasContent(files.audit());
         record.write(files);
         try {
             T result = steps.run();
@@ -419,6 +420,13 @@ public final class Machine implements AutoCloseable {
             try {
                 if (isNew) {
                     leaveCluster.run();
+                    if (hadAuditLog) {
+                        Path aside = Path.of(files.audit() + "-" + now().getEpochSecond());
+                        report(
+                                "Kept the earlier audit log in "
+                                        + Files.move(files.audit(), aside)
+                                        + ".");
+                    }
                     wipe(false, Optional.empty());
                     if (!hadBackups) {
                         MachineFiles.delete(files.backups());

@@ -202,10 +202,12 @@ final class MachineCleanupTest {
         assertEquals(Set.of(Service.SERVER), running);
     }
 
-    @Test
-    void initKeepsTheKeysOfAServerWhoseConfigurationAndDiskAreMissing() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"admin.kubeconfig", "pki/admin.crt"})
+    void initKeepsTheKeysOfAServerWhoseConfigurationAndDiskAreMissing(String sign)
+            throws Exception {
         ServerSettings settings = install(Map.of());
-        write(files.adminKubeconfig(), "");
+        write(files.etc().resolve(sign), "");
         Files.delete(files.serverConfig());
         MachineFiles.delete(files.store());
 
@@ -292,6 +294,19 @@ final class MachineCleanupTest {
         assertFalse(Files.exists(files.etc()));
         assertFalse(Files.exists(files.store()));
         assertEquals(Set.of(), running);
+    }
+
+    @Test
+    void failedFirstRunKeepsAnEarlierAuditLog() throws Exception {
+        write(files.audit().resolve("a.log"), "earlier");
+
+        assertFails(IOException.class, "no quorum", () -> failInstallation(() -> {}));
+
+        Path kept =
+                Path.of(
+                        reported.getFirst()
+                                .replaceFirst("Kept the earlier audit log in (.*)\\.", "$1"));
+        assertEquals("earlier", Files.readString(kept.resolve("a.log")));
     }
 
     @Test
